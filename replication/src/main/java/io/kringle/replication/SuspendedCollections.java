@@ -13,13 +13,12 @@ public interface SuspendedCollections {
   long total();
 
   /**
-   * Deletes a collection that has failed recently, whichever node leads it. Only its {@linkplain
-   * ItemCollections.Handler#remainder remainder} stays.
+   * Deletes a collection that has failed recently, whichever node leads it. Members accept this
+   * only from members. Only its {@linkplain ItemCollections.Handler#remainder remainder} stays.
    *
    * @param id the id of the collection, in hexadecimal
    * @param done true once it is deleted; {@code NOT_FOUND} if it has not failed; {@code INVALID} if
-   *     the id is malformed or this node is a client; {@code OUTCOME_UNKNOWN} if the deletion may
-   *     still be running
+   *     the id is malformed; {@code OUTCOME_UNKNOWN} if the deletion may still be running
    */
   void delete(String id, Consumer<Result<Boolean>> done);
 }

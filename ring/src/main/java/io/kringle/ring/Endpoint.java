@@ -78,9 +78,14 @@ public record Endpoint(String host, int port) {
     return host.endsWith(CLIENT_DOMAIN);
   }
 
+  /** Whether this is the placeholder of a member that accepts no connections. */
+  public boolean isUnreachableMember() {
+    return host.endsWith(UNREACHABLE_MEMBER_DOMAIN);
+  }
+
   /** Whether this is a real address, and not a placeholder. */
   public boolean isDialable() {
-    return !isClient() && !host.endsWith(UNREACHABLE_MEMBER_DOMAIN);
+    return !isClient() && !isUnreachableMember();
   }
 
   /** Whether the host is an IP address, which needs no name lookup. */

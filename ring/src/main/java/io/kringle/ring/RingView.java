@@ -12,6 +12,19 @@ public interface RingView {
   /** Whether the node has joined its ring and may serve its arc. */
   boolean isActive();
 
+  /** Whether this node is an active member, so that its leaves define the arc that it owns. */
+  default boolean ownsArc() {
+    return isActive() && !self().isClient();
+  }
+
+  /**
+   * Whether this node and a peer are both members. Only members maintain the ring together: they
+   * ping each other, keep each other in tables, and pin their connections.
+   */
+  default boolean isBetweenMembers(Peer other) {
+    return !self().isClient() && !other.isClient();
+  }
+
   /** The live members around this node. On a client they do not define an arc. */
   LeafSet leafSet();
 

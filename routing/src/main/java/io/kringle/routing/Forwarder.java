@@ -144,7 +144,7 @@ final class Forwarder {
       return;
     }
     Optional<Peer> next = nextHop.towards(hop.key(), routed.avoided());
-    if (!ring.isActive() || ring.self().isClient() || (next.isEmpty() && !ring.owns(hop.key()))) {
+    if (!ring.ownsArc() || (next.isEmpty() && !ring.owns(hop.key()))) {
       world.send(from, new Nack(hop.sequence()));
       return;
     }

@@ -222,7 +222,7 @@ public final class Router implements Routing {
 
   /** Handles a message of the routing layer, as one step. */
   public void received(Peer from, RoutingMessage message) {
-    boolean isBetweenMembers = !from.isClient() && !self.isClient();
+    boolean isBetweenMembers = ring.isBetweenMembers(from);
     if (isBetweenMembers) {
       maintenance.heard(from);
       searches.heard(from);

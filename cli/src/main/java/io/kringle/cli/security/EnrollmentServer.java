@@ -75,11 +75,11 @@ public final class EnrollmentServer implements AutoCloseable {
   }
 
   /** Layers TLS on a socket. Closing the plain socket never blocks, unlike closing the result. */
-  static SSLSocket encrypt(SSLContext tls, Socket socket, boolean isClient) throws IOException {
+  static SSLSocket encrypt(SSLContext tls, Socket socket, boolean dials) throws IOException {
     String host = socket.getInetAddress().getHostAddress();
     SSLSocket encrypted =
         (SSLSocket) tls.getSocketFactory().createSocket(socket, host, socket.getPort(), true);
-    encrypted.setUseClientMode(isClient);
+    encrypted.setUseClientMode(dials);
     encrypted.setEnabledProtocols(PROTOCOLS);
     encrypted.setNeedClientAuth(true);
     return encrypted;

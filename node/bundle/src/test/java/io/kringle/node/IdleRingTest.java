@@ -117,9 +117,9 @@ final class IdleRingTest {
         stack,
         (seeds, done) -> {
           if (seeds.isEmpty()) {
-            stack.create(RING, seeds, done);
+            stack.lifecycle().create(RING, seeds, done);
           } else {
-            stack.join(seeds, done);
+            stack.lifecycle().join(seeds, done);
           }
         });
   }

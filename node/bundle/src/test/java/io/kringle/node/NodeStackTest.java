@@ -90,9 +90,9 @@ class NodeStackTest {
       nodes.add(node);
       node.start();
       if (number == 0) {
-        node.stack.create(RING, List.of(), node::entered);
+        node.stack.lifecycle().create(RING, List.of(), node::entered);
       } else {
-        node.stack.join(List.of(nodes.get(0).peer.endpoint()), node::entered);
+        node.stack.lifecycle().join(List.of(nodes.get(0).peer.endpoint()), node::entered);
       }
       until(() -> node.active);
     }
@@ -277,7 +277,7 @@ class NodeStackTest {
     for (Node node : nodes) {
       node.active = false;
       node.start();
-      node.stack.resume(RING, List.of(), node::entered);
+      node.stack.lifecycle().resume(RING, List.of(), node::entered);
     }
     until(() -> nodes.stream().allMatch(node -> node.active));
     simulation.run(Duration.ofMinutes(1));
@@ -296,7 +296,7 @@ class NodeStackTest {
     List<String> left = new ArrayList<>();
     Node leaver = nodes.remove(3);
 
-    leaver.stack.stop(() -> left.add("left"));
+    leaver.stack.lifecycle().stop(() -> left.add("left"));
     until(() -> !left.isEmpty());
     simulation.kill(leaver.peer.id());
 

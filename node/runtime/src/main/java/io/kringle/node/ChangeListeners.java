@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,17 +27,6 @@ final class ChangeListeners<U, C> {
 
   static final int MAX_LISTENERS = 256;
 
-  /** The owner of the state. Called in steps, except for {@link #newBacklog}. */
-  interface Source<U, C> {
-    Backlog<U, C> newBacklog();
-
-    /** Returns the updates that lead from nothing to the current state. */
-    List<U> current();
-
-    /** Called after listeners were added or removed, and for each new instance of the node. */
-    default void demand(ProtocolStack stack, boolean hasListeners) {}
-  }
-
   /** The updates that one listener has not received yet. Called under a lock. */
   interface Backlog<U, C> {
     void add(U update);
@@ -46,16 +37,33 @@ final class ChangeListeners<U, C> {
   private final String name;
   private final CallQueue calls;
   private final Handlers handlers;
-  private final Source<U, C> source;
+  private final Supplier<Backlog<U, C>> backlogs;
+  private final Supplier<List<U>> current;
+  private final BiConsumer<ProtocolStack, Boolean> demand;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile @Nullable ProtocolStack stack;
 
-  /** Creates an empty set; {@code name}, such as "arc listener", appears in logs and errors. */
-  ChangeListeners(String name, CallQueue calls, Handlers handlers, Source<U, C> source) {
+  /**
+   * Creates an empty set.
+   *
+   * @param name such as "arc listener"; appears in logs and errors
+   * @param current returns the updates that lead from nothing to the current state, in a step
+   * @param demand learns whether there are listeners, in a step: after a change of them, and for
+   *     each new instance of the node
+   */
+  ChangeListeners(
+      String name,
+      CallQueue calls,
+      Handlers handlers,
+      Supplier<Backlog<U, C>> backlogs,
+      Supplier<List<U>> current,
+      BiConsumer<ProtocolStack, Boolean> demand) {
     this.name = name;
     this.calls = calls;
     this.handlers = handlers;
-    this.source = source;
+    this.backlogs = backlogs;
+    this.current = current;
+    this.demand = demand;
   }
 
   /** Adds a listener. Thread-safe. */
@@ -95,10 +103,10 @@ final class ChangeListeners<U, C> {
     for (Listener listener : listeners) {
       if (!listener.started) {
         listener.started = true;
-        source.current().forEach(listener::offer);
+        current.get().forEach(listener::offer);
       }
     }
-    source.demand(present, !listeners.isEmpty());
+    demand.accept(present, !listeners.isEmpty());
   }
 
   /** Passes an update to all listeners. Called in a step. */
@@ -113,7 +121,7 @@ final class ChangeListeners<U, C> {
   private final class Listener {
     private final Consumer<C> handler;
     private final Executor lane = handlers.inOrder(name);
-    private final Backlog<U, C> backlog = source.newBacklog();
+    private final Backlog<U, C> backlog = backlogs.get();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /** Whether the listener was offered the current state. Event loop only. */

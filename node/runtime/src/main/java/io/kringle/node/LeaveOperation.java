@@ -32,8 +32,7 @@ final class LeaveOperation {
 
   private final CallQueue calls;
   private final Platform platform;
-  private final Supplier<CompletionStage<Void>> finishWork;
-  private final Supplier<CompletionStage<Void>> closeFeatures;
+  private final NodeServices services;
   private final Runnable end;
   private volatile boolean isHandedOver;
   private volatile Attempt attempt = Attempt.NONE;
@@ -52,23 +51,11 @@ final class LeaveOperation {
     }
   }
 
-  /**
-   * Creates the operation.
-   *
-   * @param finishWork stops the application's work; never fails
-   * @param closeFeatures closes their files and threads; never fails
-   * @param end stops the node after it has left
-   */
-  LeaveOperation(
-      CallQueue calls,
-      Platform platform,
-      Supplier<CompletionStage<Void>> finishWork,
-      Supplier<CompletionStage<Void>> closeFeatures,
-      Runnable end) {
-    this.closeFeatures = closeFeatures;
+  /** Creates the operation; {@code end} stops the node after it has left. */
+  LeaveOperation(CallQueue calls, Platform platform, NodeServices services, Runnable end) {
     this.calls = calls;
     this.platform = platform;
-    this.finishWork = finishWork;
+    this.services = services;
     this.end = end;
   }
 
@@ -96,7 +83,7 @@ final class LeaveOperation {
       done.accept(Result.failed(Failure.Kind.REFUSED, "the node is already leaving"));
       return;
     }
-    List<String> obstacles = stack.obstaclesToLeaving();
+    List<String> obstacles = stack.lifecycle().obstaclesToLeaving();
     if (!obstacles.isEmpty() && !forced) {
       String message =
           "Cannot leave: " + String.join("; ", obstacles) + ". Add a node or use --force.";
@@ -105,7 +92,7 @@ final class LeaveOperation {
     }
     int arcs = stack.records().arcs().size();
     attempt = new Attempt(LeaveProgress.State.DRAINING, arcs, obstacles, "", drained);
-    stack.leave(forced, within, depart -> handedOver(stack, depart), this::ended);
+    stack.lifecycle().leave(forced, within, depart -> handedOver(stack, depart), this::ended);
     done.accept(Result.ok(progress(stack)));
   }
 
@@ -115,10 +102,10 @@ final class LeaveOperation {
    */
   private void handedOver(ProtocolStack stack, Runnable depart) {
     isHandedOver = true;
-    Runnable stopLayers = () -> calls.enter(stack, () -> stack.stopLayers(depart));
-    Runnable close = () -> offLoop(closeFeatures, stopLayers);
+    Runnable stopLayers = () -> calls.enter(stack, () -> stack.layers().stop(depart));
+    Runnable close = () -> offLoop(services::closeFeatures, stopLayers);
     // A feature can delete its files only while it is open.
-    offLoop(finishWork, () -> calls.enter(stack, () -> stack.eraseLayers(close)));
+    offLoop(services::quiesce, () -> calls.enter(stack, () -> stack.layers().erase(close)));
   }
 
   private void offLoop(Supplier<CompletionStage<Void>> work, Runnable next) {
@@ -182,7 +169,7 @@ final class LeaveOperation {
   KringleFuture<LeaveProgress> cancel() {
     return calls.read(
         stack -> {
-          stack.stay();
+          stack.lifecycle().stay();
           return progress(stack);
         });
   }

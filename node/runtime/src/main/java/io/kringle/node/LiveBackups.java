@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.Backups;
 import io.kringle.spi.BackupService;
@@ -16,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Implements {@link BackupService} by passing each call to the node's event loop. */
-record LiveBackups(CallQueue calls) implements BackupService {
+record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupService {
   @Override
   public KringleFuture<Page> read(Optional<String> cursor) {
     Objects.requireNonNull(cursor, "cursor");
@@ -88,18 +89,7 @@ record LiveBackups(CallQueue calls) implements BackupService {
     return askMember((stack, done) -> operation.accept(stack.backups(), done));
   }
 
-  /** Members accept no backup messages from a client, which would only wait for a timeout. */
   private <T> KringleFuture<T> askMember(BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
-    return calls.ask(
-        (stack, done) -> {
-          if (stack.ring().self().isClient()) {
-            done.accept(
-                Result.failed(
-                    Failure.Kind.INVALID,
-                    "this node is a client; back up and restore through a member"));
-          } else {
-            operation.accept(stack, done);
-          }
-        });
+    return calls.ask(memberOnly.operation(Failure.Kind.INVALID, "back up and restore", operation));
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.KringleFuture;
 import io.kringle.KringleMembers;
+import io.kringle.KringleRing;
 import io.kringle.MemberChange;
 import io.kringle.MemberList;
 import io.kringle.Registration;
@@ -9,18 +10,18 @@ import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
-import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.spi.BackupService;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Implements {@link KringleMembers}, and runs a {@link MemberMonitor} while it has listeners. */
-final class LiveMembers
-    implements KringleMembers, ChangeListeners.Source<RingMember, MemberChange> {
+final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   /** No walk takes this long, and a much longer delay would overflow a timer. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
@@ -28,13 +29,33 @@ final class LiveMembers
   private final NodeContext context;
   private final ChangeListeners<RingMember, MemberChange> listeners;
   private final MemberTable table;
+  private final LiveRing ring;
   private volatile State state = State.JOINING;
   private volatile boolean closed;
 
-  LiveMembers(NodeContext context, Handlers handlers) {
+  LiveMembers(NodeContext context) {
     this.context = context;
-    listeners = new ChangeListeners<>("member listener", context.calls(), handlers, this);
-    table = new MemberTable(listeners::publish);
+    table = new MemberTable(this::publish);
+    listeners =
+        new ChangeListeners<>(
+            "member listener",
+            context.calls(),
+            context.handlers(),
+            MemberBacklog::new,
+            table::members,
+            this::demand);
+    ring = new LiveRing(context.calls(), context.handlers(), () -> state().isServing());
+  }
+
+  private void publish(RingMember member) {
+    listeners.publish(member);
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    BackupService backups = new LiveBackups(context.calls(), context.memberOnly());
+    return Map.of(
+        KringleMembers.class, this, KringleRing.class, ring, BackupService.class, backups);
   }
 
   @Override
@@ -46,10 +67,6 @@ final class LiveMembers
   private State state() {
     State present = state;
     return closed && present != State.LEFT ? State.STOPPED : present;
-  }
-
-  boolean isServing() {
-    return state().isServing();
   }
 
   @Override
@@ -71,18 +88,7 @@ final class LiveMembers
     return listeners.add(listener);
   }
 
-  @Override
-  public ChangeListeners.Backlog<RingMember, MemberChange> newBacklog() {
-    return new MemberBacklog();
-  }
-
-  @Override
-  public List<RingMember> current() {
-    return table.members();
-  }
-
-  @Override
-  public void demand(ProtocolStack stack, boolean hasListeners) {
+  private void demand(ProtocolStack stack, boolean hasListeners) {
     if (hasListeners) {
       MembersLayer.of(stack).startMonitor(table);
     } else {
@@ -91,12 +97,15 @@ final class LiveMembers
     }
   }
 
-  void attach(ProtocolStack stack) {
+  @Override
+  public void attach(ProtocolStack stack) {
     MembersLayer.of(stack).onStateChange(changed -> state = changed);
     listeners.attach(stack);
+    ring.attach(stack);
   }
 
-  void close() {
+  @Override
+  public void close() {
     closed = true;
   }
 }

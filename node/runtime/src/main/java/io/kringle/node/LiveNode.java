@@ -1,8 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.node.metrics.Meters;
-import io.kringle.node.health.HealthCheck;
-
 import io.kringle.ArcRecovery;
 import io.kringle.GapRecovery;
 import io.kringle.Health;
@@ -16,13 +13,18 @@ import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
 import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.health.HealthCheck;
+import io.kringle.node.metrics.Meters;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Features;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OperationTimers;
@@ -35,13 +37,10 @@ import io.kringle.replication.Recovery;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
-import io.kringle.spi.Frontend;
-import io.kringle.spi.MoveService;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -49,15 +48,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the Java API, {@link Kringle}, for both production and simulated nodes. */
 public final class LiveNode implements Kringle {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
 
   private static final AskOptions HOPS =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
@@ -69,8 +63,8 @@ public final class LiveNode implements Kringle {
   private final Meters meters = new Meters();
 
   private final Duration locateTimeout;
-  private final List<FeatureRuntime> features;
-  private final Map<Class<?>, Object> apis = new HashMap<>();
+  private final MemberOnly memberOnly;
+  private final NodeServices services;
   private final LeaveOperation leaving;
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -80,7 +74,6 @@ public final class LiveNode implements Kringle {
 
   private volatile Optional<KringleException> startFailure = Optional.empty();
   private volatile Result<OnStop> prepared = Result.ok(OnStop.KEEP_PLACE);
-  private volatile Map<String, Frontend.Server> frontends = Map.of();
 
   public LiveNode(NodeConfig config, Platform platform, PayloadTypes payloadTypes) {
     this.platform = platform;
@@ -98,6 +91,7 @@ public final class LiveNode implements Kringle {
         new AdmissionController(
             Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
     locateTimeout = config.requestLimits().timeout();
+    memberOnly = new MemberOnly(config.client());
     NodeContext context =
         new NodeContext(
             this,
@@ -111,34 +105,27 @@ public final class LiveNode implements Kringle {
             platform.sideConnections(),
             platform.dataDirectory(),
             config.storage().reserveBytes(),
-            config.client());
-    features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
-    features.forEach(feature -> apis.putAll(feature.apis()));
-    leaving =
-        new LeaveOperation(
-            calls,
-            platform,
-            () -> runIgnoringFailure("waiting for handlers", this::quiesce),
-            () -> runIgnoringFailure("closing the features", this::closeFeatures),
-            this::endLeft);
-    Optional<NodeMover> mover =
-        platform.relocation().map(means -> new NodeMover(this, config, calls, platform, means));
-    mover.ifPresent(service -> apis.put(MoveService.class, service));
+            memberOnly);
+    List<FeatureRuntime> features = new ArrayList<>();
+    Features.all().forEach(feature -> features.add(feature.runtime(context)));
+    features.add(new NodeMover(this, config, context, platform));
+    services = new NodeServices(platform, features);
+    leaving = new LeaveOperation(calls, platform, services, this::endLeft);
     supervisor =
-        platform.supervisor(
-            calls,
-            node -> {
-              node.tell(
-                  stack -> {
-                    features.forEach(feature -> feature.attach(stack));
-                    mover.ifPresent(service -> service.attach(stack));
-                    leaving.restarted();
-                  });
-              runSetup();
-              startFrontends();
-              platform.started(this);
-            },
-            () -> features.forEach(FeatureRuntime::restarted));
+        platform.supervisor(calls, this::begun, () -> services.forEach(FeatureRuntime::restarted));
+  }
+
+  /** Prepares a new instance of the node, before it joins its ring. */
+  private void begun(Mailbox instance) {
+    instance.tell(
+        stack -> {
+          memberOnly.attach(stack);
+          services.forEach(feature -> feature.attach(stack));
+          leaving.restarted();
+        });
+    runSetup();
+    services.startFrontends(this);
+    platform.started(this);
   }
 
   /**
@@ -209,16 +196,6 @@ public final class LiveNode implements Kringle {
         : ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
   }
 
-  /**
-   * Starts the front ends before the node has joined its ring, which may take long. So health
-   * checks are answered, and a port that is in use ends the start before other nodes know this one.
-   */
-  private void startFrontends() {
-    if (frontends.isEmpty()) {
-      frontends = platform.startFrontends(this);
-    }
-  }
-
   @Override
   public String id() {
     return supervisor.self().id().toString();
@@ -231,16 +208,12 @@ public final class LiveNode implements Kringle {
 
   @Override
   public Optional<String> httpEndpoint() {
-    return Optional.ofNullable(frontends.get(Frontend.HTTP)).map(Frontend.Server::endpoint);
+    return services.httpEndpoint();
   }
 
   @Override
   public <T> T feature(Class<T> api) {
-    Object found = apis.get(api);
-    if (found == null) {
-      throw Features.missing(api);
-    }
-    return api.cast(found);
+    return services.api(api);
   }
 
   @Override
@@ -305,13 +278,21 @@ public final class LiveNode implements Kringle {
   public KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent) {
     Objects.requireNonNull(gap, "the gap is null");
     return calls.ask(
-        (stack, done) -> MembersLayer.of(stack).lostRanges().recover(stack, gap, consent, done));
+        memberOnly.operation(
+            Failure.Kind.INVALID,
+            "recover",
+            (stack, done) -> MembersLayer.of(stack).lostRanges.recover(stack, gap, consent, done)));
   }
 
   @Override
   public KringleFuture<Void> deleteCollection(String id) {
     Objects.requireNonNull(id, "the id is null");
-    KringleFuture<Boolean> deleted = calls.ask((stack, done) -> stack.suspended().delete(id, done));
+    KringleFuture<Boolean> deleted =
+        calls.ask(
+            memberOnly.operation(
+                Failure.Kind.INVALID,
+                "delete the collection",
+                (stack, done) -> stack.suspended().delete(id, done)));
     return calls.expose(deleted.thenRun(() -> {}));
   }
 
@@ -338,7 +319,7 @@ public final class LiveNode implements Kringle {
     return calls.probe(
         stack -> {
           MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
-          features.forEach(feature -> feature.metrics(stack, metrics));
+          services.forEach(feature -> feature.metrics(stack, metrics));
           platform.measure(metrics);
           return metrics;
         });
@@ -400,7 +381,7 @@ public final class LiveNode implements Kringle {
   }
 
   private void endLeft() {
-    stopFrontends().thenRun(supervisor::endLeft);
+    services.stopFrontends().thenRun(supervisor::endLeft);
   }
 
   @Override
@@ -420,49 +401,12 @@ public final class LiveNode implements Kringle {
    * close last, since other nodes copy what they store.
    */
   private CompletionStage<Void> finishWork() {
-    return runIgnoringFailure("waiting for handlers", this::quiesce)
-        .thenCompose(quiet -> stopFrontends())
+    return services
+        .quiesce()
+        .thenCompose(quiet -> services.stopFrontends())
         .thenCompose(closed -> supervisor.prepareStop())
         .thenAccept(result -> prepared = prepared.isOk() ? result : prepared)
-        .thenCompose(spared -> runIgnoringFailure("closing the features", this::closeFeatures));
-  }
-
-  private CompletionStage<Void> quiesce() {
-    return platform.quiesce(ofAllFeatures(FeatureRuntime::drain));
-  }
-
-  private CompletionStage<Void> closeFeatures() {
-    return ofAllFeatures(FeatureRuntime::reclaim)
-        .thenRun(() -> features.forEach(FeatureRuntime::close));
-  }
-
-  private CompletionStage<Void> ofAllFeatures(
-      Function<FeatureRuntime, CompletionStage<Void>> step) {
-    return CompletableFuture.allOf(
-        features.stream()
-            .map(feature -> step.apply(feature).toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private CompletionStage<Void> stopFrontends() {
-    return CompletableFuture.allOf(
-        frontends.values().stream()
-            .map(
-                server ->
-                    runIgnoringFailure("stopping a front end", server::stop).toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  /** Runs a step of the shutdown. The stage never fails: {@link #close} waits for the last step. */
-  private static CompletionStage<Void> runIgnoringFailure(
-      String what, Supplier<CompletionStage<Void>> step) {
-    return CompletableFuture.completedFuture(step)
-        .thenCompose(Supplier::get)
-        .exceptionally(
-            failure -> {
-              LOG.warn("{} failed; the node continues to stop", what, failure);
-              return null;
-            });
+        .thenCompose(spared -> services.closeFeatures());
   }
 
   private void release(@Nullable Throwable failure) {
@@ -470,11 +414,11 @@ public final class LiveNode implements Kringle {
     meters.endExport();
     CompletionStage<Void> quiet = CompletableFuture.completedFuture(null);
     if (failure != null) {
-      features.forEach(FeatureRuntime::failed);
-      quiet = runIgnoringFailure("waiting for handlers", this::quiesce);
+      services.forEach(FeatureRuntime::failed);
+      quiet = services.quiesce();
     }
     quiet
-        .thenCompose(done -> stopFrontends())
+        .thenCompose(done -> services.stopFrontends())
         .thenCompose(closed -> platform.release())
         .whenComplete(
             (ended, ignored) -> {

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Implements {@link KringleRing} by tracking the node's ring neighbours. It sends no messages. */
-final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc>, ArcChange> {
+final class LiveRing implements KringleRing {
 
   private final ChangeListeners<Optional<Arc>, ArcChange> listeners;
   private final BooleanSupplier isServing;
@@ -28,7 +28,14 @@ final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc
   private volatile Optional<Arc> owned = Optional.empty();
 
   LiveRing(CallQueue calls, Handlers handlers, BooleanSupplier isServing) {
-    this.listeners = new ChangeListeners<>("arc listener", calls, handlers, this);
+    this.listeners =
+        new ChangeListeners<>(
+            "arc listener",
+            calls,
+            handlers,
+            ArcBacklog::new,
+            () -> List.of(owned),
+            (stack, any) -> {});
     this.isServing = isServing;
   }
 
@@ -45,16 +52,6 @@ final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc
   @Override
   public Registration listen(Consumer<ArcChange> listener) {
     return listeners.add(listener);
-  }
-
-  @Override
-  public ChangeListeners.Backlog<Optional<Arc>, ArcChange> newBacklog() {
-    return new ArcBacklog();
-  }
-
-  @Override
-  public List<Optional<Arc>> current() {
-    return List.of(owned);
   }
 
   void attach(ProtocolStack stack) {
@@ -76,10 +73,7 @@ final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc
   }
 
   private void update(RingView ring) {
-    Optional<Arc> arc =
-        ring.isActive() && !ring.self().isClient()
-            ? Optional.of(ring.leafSet().arc())
-            : Optional.empty();
+    Optional<Arc> arc = ring.ownsArc() ? Optional.of(ring.leafSet().arc()) : Optional.empty();
     if (!arc.equals(owned)) {
       owned = arc;
       listeners.publish(arc);

@@ -5,16 +5,13 @@ import io.kringle.KringleRing;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Schema;
 import io.kringle.spi.BackupService;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Installs {@link KringleMembers}, {@link KringleRing} and {@link BackupService}, which every node
@@ -53,32 +50,6 @@ public final class MembersFeature implements Feature {
 
   @Override
   public FeatureRuntime runtime(NodeContext context) {
-    Handlers handlers = context.handlers();
-    LiveMembers members = new LiveMembers(context, handlers);
-    return new Api(
-        members,
-        new LiveRing(context.calls(), handlers, members::isServing),
-        new LiveBackups(context.calls()));
-  }
-
-  private record Api(LiveMembers members, LiveRing ring, BackupService backups)
-      implements FeatureRuntime {
-
-    @Override
-    public Map<Class<?>, Object> apis() {
-      return Map.of(
-          KringleMembers.class, members, KringleRing.class, ring, BackupService.class, backups);
-    }
-
-    @Override
-    public void attach(ProtocolStack stack) {
-      members.attach(stack);
-      ring.attach(stack);
-    }
-
-    @Override
-    public void close() {
-      members.close();
-    }
+    return new LiveMembers(context);
   }
 }

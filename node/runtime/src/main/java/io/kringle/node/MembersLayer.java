@@ -1,18 +1,18 @@
 package io.kringle.node;
 
+import io.kringle.Health;
 import io.kringle.KringleMembers;
 import io.kringle.MemberList;
+import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
-import io.kringle.node.recovery.LostRanges;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -23,11 +23,13 @@ import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Exchanges node descriptions, such as names and tags, with other nodes, and caches theirs. It
@@ -39,8 +41,6 @@ final class MembersLayer implements Layer, RingListener {
   /** Lets a new leaf finish joining before it is asked for its name. */
   private static final Duration NAME_QUERY_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(10);
-
   private final LayerContext context;
 
   /** {@code STOPPED} or {@code LEFT} for the leaves that announced it and have not returned. */
@@ -50,16 +50,19 @@ final class MembersLayer implements Layer, RingListener {
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
   private final IdAssigner ids;
+  final LostRanges lostRanges;
   private State state = State.JOINING;
   private boolean isLearningNames;
-  private Supplier<HostStatus> host = () -> HostStatus.NONE;
+  private Function<Health, NodeInfo.Vitals> host =
+      health ->
+          new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
   private Consumer<State> stateListener = changed -> {};
   private Optional<MemberMonitor> monitor = Optional.empty();
-  private Optional<LostRanges> lostRanges = Optional.empty();
 
   MembersLayer(LayerContext context) {
     this.context = context;
     ids = new IdAssigner(context);
+    lostRanges = new LostRanges(context.world(), this::walk);
   }
 
   static MembersLayer of(ProtocolStack stack) {
@@ -87,27 +90,19 @@ final class MembersLayer implements Layer, RingListener {
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
-    lostRanges = Optional.of(new LostRanges(context.world(), done -> survey(stack, done)));
     ids.serve(
         (sector, done) ->
-            new RingWalk(
-                    context.world(), routing, lastSeen, sector, (list, nodes) -> done.accept(nodes))
-                .start(describe(stack), IdAssigner.WALK_TIMEOUT));
+            walk(stack, sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));
   }
 
-  private void survey(ProtocolStack stack, BiConsumer<MemberList, List<ArcStatus>> done) {
-    new RingWalk(
-            context.world(),
-            context.routing(),
-            lastSeen,
-            Arc.CIRCLE,
-            (list, nodes) ->
-                done.accept(list, nodes.stream().flatMap(node -> node.arcs().stream()).toList()))
-        .start(describe(stack), SURVEY_TIMEOUT);
-  }
-
-  LostRanges lostRanges() {
-    return lostRanges.orElseThrow();
+  /** Lists the members in a sector, and collects the descriptions of those that respond. */
+  void walk(
+      ProtocolStack stack,
+      Arc sector,
+      Duration timeout,
+      BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done) {
+    new RingWalk(context.world(), context.routing(), lastSeen, sector, done)
+        .start(describe(stack), timeout);
   }
 
   private NodeMessage.MemberReply reply() {
@@ -127,34 +122,23 @@ final class MembersLayer implements Layer, RingListener {
         stack,
         profile(),
         stopped,
-        NodeMessage.NodeVitals.of(stack.health(), host.get()),
+        NodeMessage.NodeVitals.of(host.apply(stack.health())),
         ids.reserved());
   }
 
-  void setHost(Supplier<HostStatus> source) {
-    host = source;
+  /** Also asks each new leaf for its name from now on, so that it can be named once it is dead. */
+  void setHost(Function<Health, NodeInfo.Vitals> vitals) {
+    host = vitals;
+    isLearningNames = true;
   }
 
   void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
-    new RingWalk(
-            context.world(),
-            context.routing(),
-            lastSeen,
-            Arc.CIRCLE,
-            (list, nodes) -> done.accept(list))
-        .start(describe(stack), timeout);
+    walk(stack, Arc.CIRCLE, timeout, (list, nodes) -> done.accept(list));
   }
 
-  /**
-   * Asks each new leaf for its name from now on, so that it can be named once it is dead. A client
-   * does not, since it would have to dial them all.
-   */
-  void learnNames() {
-    isLearningNames = !context.ring().self().isClient();
-  }
-
+  /** A client does not ask, since it would have to dial all its leaves. */
   private void queryName(Peer leaf) {
-    if (context.ring().leafSet().contains(leaf.id())) {
+    if (context.ring().isBetweenMembers(leaf) && context.ring().leafSet().contains(leaf.id())) {
       context
           .routing()
           .ask(
@@ -245,6 +229,5 @@ final class MembersLayer implements Layer, RingListener {
   public void metrics(MetricsSnapshot metrics) {
     metrics.gauge("members.monitored", monitor.map(MemberMonitor::size).orElse(0));
     metrics.series("build.info", 1, "version", Release.VERSION);
-    host.get().addTo(metrics);
   }
 }

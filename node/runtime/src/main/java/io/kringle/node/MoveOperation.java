@@ -117,7 +117,7 @@ final class MoveOperation {
             stack -> {
               if (state == State.LEAVING) {
                 failure = reason;
-                stack.stay();
+                stack.lifecycle().stay();
               }
               return state;
             });
@@ -134,15 +134,17 @@ final class MoveOperation {
     }
     LOG.info("moving to the id {}: handing over all arcs", target);
     Mailbox instance = node.supervisor.mailbox();
-    stack.leave(
-        ring.members().size() <= replicas,
-        timeout.plus(LEAVE_MARGIN).multipliedBy(2),
-        depart -> {
-          state = State.JOINING;
-          calls.hold();
-          after(QUIET_TIME).thenRun(() -> instance.tell(same -> depart.run()));
-        },
-        left -> done.accept(explained(left)));
+    stack
+        .lifecycle()
+        .leave(
+            ring.members().size() <= replicas,
+            timeout.plus(LEAVE_MARGIN).multipliedBy(2),
+            depart -> {
+              state = State.JOINING;
+              calls.hold();
+              after(QUIET_TIME).thenRun(() -> instance.tell(same -> depart.run()));
+            },
+            left -> done.accept(explained(left)));
   }
 
   /** The advice of a refused leave is for an operator who removes the node. */

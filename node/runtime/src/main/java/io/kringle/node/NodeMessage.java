@@ -1,8 +1,7 @@
 package io.kringle.node;
 
-import io.kringle.node.health.HealthCheck;
-
 import io.kringle.Health;
+import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.common.Ranges;
 import io.kringle.node.spi.MemberSettings;
@@ -17,7 +16,9 @@ import io.kringle.ring.Peer;
 import io.kringle.spi.MoveService;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Messages between nodes that belong to no protocol layer. */
@@ -134,6 +135,8 @@ sealed interface NodeMessage extends Message {
         ReservedIds reserved) {
       LeafSet leaves = stack.ring().leafSet();
       Id self = leaves.self().id();
+      Map<String, List<String>> resources = new TreeMap<>();
+      stack.layers().all().forEach(layer -> resources.putAll(layer.resources()));
       Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
       return new NodeDescription(
           stack.ring().self(),
@@ -147,7 +150,7 @@ sealed interface NodeMessage extends Message {
           stack.records().arcs(),
           profile,
           stopped,
-          stack.resources().entrySet().stream()
+          resources.entrySet().stream()
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
               .toList(),
           vitals,
@@ -172,15 +175,16 @@ sealed interface NodeMessage extends Message {
       warnings = warnings.stream().limit(MAX_LINES).toList();
     }
 
-    static NodeVitals of(Health health, HostStatus host) {
+    static NodeVitals of(NodeInfo.Vitals vitals) {
+      Health health = vitals.health();
       return new NodeVitals(
           health.isReady(),
           health.problems(),
           health.risks(),
-          HealthCheck.warned(health, host.warnings()).warnings(),
-          host.storedBytes().orElse(-1),
-          host.freeDiskBytes().orElse(-1),
-          host.certificateExpiry().map(Instant::toEpochMilli).orElse(-1L));
+          health.warnings(),
+          vitals.storedBytes().orElse(-1),
+          vitals.freeDiskBytes().orElse(-1),
+          vitals.certificateExpiry().map(Instant::toEpochMilli).orElse(-1L));
     }
   }
 

@@ -9,6 +9,9 @@ import io.kringle.node.NodeMessage.MoveRequest;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.MemberOnly;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -16,29 +19,29 @@ import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
 import io.kringle.spi.MoveService;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Sends requests to move to other members, and serves their requests in steps of this node. */
-final class NodeMover implements MoveService {
+final class NodeMover implements MoveService, FeatureRuntime {
 
   private final LiveNode local;
   private final NodeConfig config;
   private final CallQueue calls;
+  private final MemberOnly memberOnly;
   private final Platform platform;
   private final Platform.Relocation relocation;
   private Optional<MoveOperation> latest = Optional.empty();
 
-  NodeMover(
-      LiveNode local,
-      NodeConfig config,
-      CallQueue calls,
-      Platform platform,
-      Platform.Relocation relocation) {
+  NodeMover(LiveNode local, NodeConfig config, NodeContext context, Platform platform) {
     this.local = local;
     this.config = config;
-    this.calls = calls;
     this.platform = platform;
-    this.relocation = relocation;
+    calls = context.calls();
+    memberOnly = context.memberOnly();
+    relocation = platform.relocation();
   }
 
   @Override
@@ -58,16 +61,12 @@ final class NodeMover implements MoveService {
   }
 
   private KringleFuture<Status> ask(Id node, NodeMessage request) {
-    return calls.ask(
-        (stack, done) -> {
-          if (stack.ring().self().isClient()) {
-            done.accept(Result.failed(Failure.Kind.REFUSED, "this node is a client: ask a member"));
-          } else {
+    BiConsumer<ProtocolStack, Consumer<Result<Status>>> send =
+        (stack, done) ->
             stack
                 .routing()
                 .ask(node, request, AskOptions.DEFAULT, got -> done.accept(got.then(this::read)));
-          }
-        });
+    return calls.ask(memberOnly.operation(Failure.Kind.REFUSED, "move nodes", send));
   }
 
   private Result<Status> read(Message message) {
@@ -76,7 +75,13 @@ final class NodeMover implements MoveService {
         : Result.failed(Failure.Kind.REFUSED, "the member sent an unexpected response");
   }
 
-  void attach(ProtocolStack stack) {
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(MoveService.class, this);
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
     stack
         .routing()
         .onDeliver(

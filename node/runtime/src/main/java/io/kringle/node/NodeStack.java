@@ -1,19 +1,22 @@
 package io.kringle.node;
 
-import io.kringle.node.metrics.StackMetrics;
-import io.kringle.node.health.HealthCheck;
-
 import io.kringle.Health;
-import io.kringle.OnStop;
+import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
+import io.kringle.node.health.HealthCheck;
+import io.kringle.node.health.MemberHealth;
+import io.kringle.node.lifecycle.ClientLifecycle;
+import io.kringle.node.lifecycle.MemberLifecycle;
+import io.kringle.node.metrics.StackMetrics;
 import io.kringle.node.spi.Features;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.Layers;
+import io.kringle.node.spi.Lifecycle;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.lifecycle.Departure;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
@@ -22,7 +25,6 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;
-import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.replication.service.ServiceHost;
@@ -49,21 +51,20 @@ import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.transport.nat.NatMessage;
 import io.kringle.transport.nat.NatTraversal;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
- * real nodes run the same stack. The stack is that of a client if its own {@link Peer#isClient}.
+ * real nodes run the same stack. The constructor chooses the parts that differ between a member and
+ * a client.
  */
 public final class NodeStack implements ProtocolStack {
 
@@ -73,12 +74,10 @@ public final class NodeStack implements ProtocolStack {
   private final NatTraversal nat;
   private final Replication replication;
   private final ServiceHost services;
-  private final List<Layer> layers;
-  private final Departure departure;
+  private final Layers layers;
+  private final Lifecycle lifecycle;
   private final HealthCheck health;
   private final ClientGate gate;
-  private final List<Consumer<MetricsSnapshot>> metricsSources = new ArrayList<>();
-  private boolean recovered;
 
   /**
    * Creates the layers of a node that has not joined a ring.
@@ -113,9 +112,7 @@ public final class NodeStack implements ProtocolStack {
             : new Ring(
                 world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
     router = new Router(world, codec, ring, RouterConfig.DEFAULT, config.defence());
-    if (ring instanceof Ring member) {
-      member.nextHopFinder(router::towards);
-    }
+
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
     services = new ServiceHost(world, codec, ring, between.apply(replication.collections()));
@@ -123,11 +120,18 @@ public final class NodeStack implements ProtocolStack {
     LayerContext context =
         new LayerContext(
             world, codec, ring, routing(), records(), ledgers, services, config.features(), nat);
-    layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
-    Duration stopWithin = config.replication().stop().within();
-    departure = new Departure(world, ring, replication, layers, stopWithin, members()::enter);
-    health = new HealthCheck(ring, replication, remembered, config.replication().replicas());
-    ring.listen(health);
+    layers = new Layers(Features.all().stream().map(feature -> feature.layer(context)).toList());
+    if (ring instanceof Ring member) {
+      member.nextHopFinder(router::towards);
+      Duration stopWithin = config.replication().stop().within();
+      lifecycle =
+          new MemberLifecycle(world, member, replication, layers, stopWithin, members()::enter);
+      health =
+          MemberHealth.follow(member, replication, remembered, config.replication().replicas());
+    } else {
+      lifecycle = new ClientLifecycle(ring, replication, layers, members()::enter);
+      health = new HealthCheck(ring, replication);
+    }
     members().serve(this);
   }
 
@@ -140,39 +144,34 @@ public final class NodeStack implements ProtocolStack {
     return services;
   }
 
-  /** Returns the NAT traversal, to which a real node attaches its sockets. */
-  public NatTraversal nat() {
-    return nat;
+  /** Returns the replication layer, for the process that hosts the node. */
+  public Replication replication() {
+    return replication;
   }
 
   @Override
-  public void create(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    if (!(ring instanceof Ring member)) {
-      join(seeds, done);
-      return;
-    }
-    recover();
-    member.create(ringId, seeds);
-    bootstrap();
-    done.accept(Result.ok(ringId));
+  public Lifecycle lifecycle() {
+    return lifecycle;
   }
 
-  /**
-   * Creates the first arc, unless it exists: the node may have crashed before it stored the ring
-   * id.
-   */
-  private void bootstrap() {
-    if (!replication.hasReplicas()) {
-      replication.bootstrap();
-    }
+  @Override
+  public Layers layers() {
+    return layers;
   }
 
-  /** Loads the stored replicas once, even if joining is retried. A client serves no replicas. */
-  private void recover() {
-    if (!recovered && ring instanceof Ring) {
-      recovered = true;
-      replication.start();
+  @Override
+  public <L extends Layer> L layer(Class<L> type) {
+    for (Layer layer : layers.all()) {
+      if (type.isInstance(layer)) {
+        return type.cast(layer);
+      }
     }
+    throw Features.missing(type);
+  }
+
+  /** Returns the NAT traversal, to which a real node attaches its sockets. */
+  public NatTraversal nat() {
+    return nat;
   }
 
   @Override
@@ -180,101 +179,8 @@ public final class NodeStack implements ProtocolStack {
     return Id.random(world.random());
   }
 
-  @Override
-  public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    recover();
-    ring.join(seeds, done);
-  }
-
-  @Override
-  public void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    recover();
-    ring.resume(ringId, seeds, done);
-  }
-
-  @Override
-  public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
-    if (!(ring instanceof Ring member)) {
-      join(seeds, done);
-      return;
-    }
-    recover();
-    member.found(
-        newRingId,
-        seeds,
-        expected,
-        result -> {
-          if (result.equals(Result.ok(newRingId))) {
-            bootstrap();
-          }
-          done.accept(result);
-        });
-  }
-
-  @Override
-  public void prepareStop(OnStop mode, Consumer<Result<OnStop>> done) {
-    departure.prepareStop(mode, done);
-  }
-
-  @Override
-  public void stop(Runnable done) {
-    departure.stop(done);
-  }
-
-  @Override
-  public void stopLayers(Runnable done) {
-    departure.stopLayers(done);
-  }
-
-  @Override
-  public void eraseLayers(Runnable done) {
-    departure.eraseLayers(done);
-  }
-
-  /** Returns whether this node has neither records nor ledgers, and has voted for none. */
-  public boolean holdsNoData() {
-    return replication.isEmpty();
-  }
-
-  /**
-   * Hands over this node's leaderships and leaves the ring, unless the node turns out to hold data.
-   *
-   * @param done runs in the step in which the node has left
-   * @param kept runs if the node holds data, and stays
-   */
-  public void abandonRing(Runnable done, Runnable kept) {
-    replication.handOver(
-        () -> {
-          if (replication.isEmpty()) {
-            ring.leave(() -> {});
-            done.run();
-          } else {
-            kept.run();
-          }
-        });
-  }
-
-  @Override
-  public void leave(
-      boolean forced,
-      Duration within,
-      Consumer<Runnable> handedOver,
-      Consumer<Result<Integer>> done) {
-    departure.leave(forced, within, handedOver, done);
-  }
-
   private MembersLayer members() {
     return layer(MembersLayer.class);
-  }
-
-  @Override
-  public void stay() {
-    departure.stay();
-  }
-
-  @Override
-  public List<String> obstaclesToLeaving() {
-    return ring instanceof Ring ? replication.obstaclesToLeaving() : List.of();
   }
 
   @Override
@@ -294,7 +200,7 @@ public final class NodeStack implements ProtocolStack {
     } else if (message instanceof NatMessage signal) {
       nat.received(from, signal);
     } else {
-      layers.forEach(layer -> deliver(layer, from, message));
+      layers.all().forEach(layer -> deliver(layer, from, message));
     }
   }
 
@@ -315,7 +221,7 @@ public final class NodeStack implements ProtocolStack {
     nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
     replication.unreachable(peer, reason);
-    layers.forEach(layer -> layer.unreachable(peer, reason));
+    layers.all().forEach(layer -> layer.unreachable(peer, reason));
   }
 
   @Override
@@ -395,29 +301,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done) {
-    members().lostRanges().unavailable(acceptsRecent, done);
-  }
-
-  @Override
-  public <L extends Layer> L layer(Class<L> type) {
-    for (Layer layer : layers) {
-      if (type.isInstance(layer)) {
-        return type.cast(layer);
-      }
-    }
-    throw Features.missing(type);
-  }
-
-  @Override
-  public Map<String, List<String>> resources() {
-    Map<String, List<String>> all = new TreeMap<>();
-    layers.forEach(layer -> all.putAll(layer.resources()));
-    return all;
+    members().lostRanges.unavailable(this, acceptsRecent, done);
   }
 
   /**
    * Returns the peers whose connections are pinned: the leaves and fellow replica group members,
-   * and * the relays of a node that cannot be dialled.
+   * and the relays of a node that cannot be dialled.
    */
   public Collection<Peer> pinnedPeers() {
     Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
@@ -425,9 +314,9 @@ public final class NodeStack implements ProtocolStack {
       arc.members().forEach(member -> pinnedPeers.put(member.id(), member));
       arc.learners().forEach(learner -> pinnedPeers.put(learner.id(), learner));
     }
-    if (ring instanceof Ring) {
-      ring.leafSet().peers().forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
-    }
+    ring.leafSet().peers().stream()
+        .filter(ring::isBetweenMembers)
+        .forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
     nat.relays().forEach(relay -> pinnedPeers.put(relay.id(), relay));
     pinnedPeers.remove(ring.self().id());
     return pinnedPeers.values();
@@ -438,49 +327,21 @@ public final class NodeStack implements ProtocolStack {
     return health.check(layers);
   }
 
-  /** Registers a listener as {@link Replication#onOutdated} does. */
-  public void onOutdated(Consumer<String> listener) {
-    replication.onOutdated(listener);
-  }
-
-  /** Returns {@link Replication#unavailableArcs}. */
-  public List<UnavailableArc> unserved() {
-    return replication.unavailableArcs();
-  }
-
-  /** Returns {@link Replication#durableSequenceOf}. */
-  public long durablyHeardOf(Peer other) {
-    return replication.durableSequenceOf(other);
-  }
-
   /**
-   * Sets the source of the process's part in the node's description and metrics, and makes the node
+   * Sets the function that adds the process's part to the node's description, and makes the node
    * learn its neighbours' names for its operator.
    */
-  public void setHost(Supplier<HostStatus> source) {
-    members().setHost(source);
-    members().learnNames();
-  }
-
-  /** Adds a source of metrics, which {@link #metrics} includes. */
-  public void addMetricsSource(Consumer<MetricsSnapshot> source) {
-    metricsSources.add(source);
+  public void setHost(Function<Health, NodeInfo.Vitals> vitals) {
+    members().setHost(vitals);
   }
 
   @Override
   public MetricsSnapshot metrics() {
-    MetricsSnapshot metrics = new MetricsSnapshot();
-    StackMetrics.add(ring, metrics);
-    StackMetrics.add(router.stats(), metrics);
-    StackMetrics.add(nat.stats(), metrics);
-    StackMetrics.add(replication.stats(), metrics);
-    StackMetrics.add(replication.collections().memory(), metrics);
+    MetricsSnapshot metrics =
+        StackMetrics.of(ring, router.stats(), nat.stats(), replication, health());
     metrics.counter("clients.refused.messages", gate.refused());
-    StackMetrics.add(health(), metrics);
-    StackMetrics.add(replication.suspended(), metrics);
-    ArcMetrics.add(replication, metrics);
-    layers.forEach(layer -> layer.metrics(metrics));
-    metricsSources.forEach(source -> source.accept(metrics));
+    layers.all().forEach(layer -> layer.metrics(metrics));
+
     return metrics;
   }
 
@@ -495,6 +356,6 @@ public final class NodeStack implements ProtocolStack {
     router.checkInvariants();
     nat.checkInvariants();
     replication.checkInvariants();
-    layers.forEach(Layer::checkInvariants);
+    layers.all().forEach(Layer::checkInvariants);
   }
 }

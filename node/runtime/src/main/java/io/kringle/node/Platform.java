@@ -56,10 +56,10 @@ public interface Platform extends Waiter {
   }
 
   /** Registers the JVM and process meters of a real node. */
-  void bind(MeterRegistry registry);
+  default void bind(MeterRegistry registry) {}
 
-  /** Adds metrics of the threads. May be called from any thread. */
-  void measure(MetricsSnapshot metrics);
+  /** Adds the metrics of a real node's threads, sockets and files. Called in a step. */
+  default void measure(MetricsSnapshot metrics) {}
 
   /**
    * Adds the platform's problems and warnings to the health of the layers. If a blocked event loop
@@ -79,10 +79,8 @@ public interface Platform extends Waiter {
     return Optional.empty();
   }
 
-  /** Returns the means to change the id of a real node. */
-  default Optional<Relocation> relocation() {
-    return Optional.empty();
-  }
+  /** Returns the means to change the node's id. */
+  Relocation relocation();
 
   /** Returns the same clock with tasks that run on the event loop, where no handler delays them. */
   KringleClock loopClock();

@@ -13,7 +13,7 @@ public interface Supervisor {
   CompletionStage<?> start();
 
   /**
-   * Runs {@link io.kringle.node.spi.ProtocolStack#prepareStop} if the node is in its ring. Always
+   * Runs {@link io.kringle.node.spi.Lifecycle#prepareStop} if the node is in its ring. Always
    * completes normally, and not on the event loop of a real node.
    */
   CompletionStage<Result<OnStop>> prepareStop();
@@ -28,9 +28,7 @@ public interface Supervisor {
    * Closes the node, runs a task, and starts the node again. Completes when it has joined its ring.
    * If it cannot, the node {@linkplain #ended ends}.
    */
-  default CompletionStage<Void> restart(Runnable between) {
-    throw new UnsupportedOperationException("this node cannot restart itself");
-  }
+  CompletionStage<Void> restart(Runnable between);
 
   /** Completes when the node has stopped; fails if the node failed and cannot restart. */
   CompletionStage<Void> ended();

@@ -70,9 +70,9 @@ final class IdAssignerTest {
   private void join(Peer peer) {
     NodeStack node = start(peer);
     if (members.isEmpty()) {
-      node.create(Id.ZERO, List.of(), created -> members.put(peer.id(), node));
+      node.lifecycle().create(Id.ZERO, List.of(), created -> members.put(peer.id(), node));
     } else {
-      node.join(anySeed(), joined -> members.put(peer.id(), node));
+      node.lifecycle().join(anySeed(), joined -> members.put(peer.id(), node));
     }
   }
 
@@ -196,6 +196,7 @@ final class IdAssignerTest {
     Peer stopped = found(4).get(2);
     members
         .remove(stopped.id())
+        .lifecycle()
         .stop(() -> simulation.at(Duration.ZERO, () -> simulation.kill(stopped.id())));
     simulation.run(Duration.ofSeconds(30));
 

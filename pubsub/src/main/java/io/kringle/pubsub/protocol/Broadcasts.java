@@ -112,19 +112,24 @@ public final class Broadcasts {
       return;
     }
     Peer self = ring.self();
-    // A client leaves time for the response to come back.
-    long millis = timeout.toMillis() - (self.isClient() ? timeout.toMillis() / 4 : 0);
-    BroadcastRequest all =
-        new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, millis, payload);
+    long millis = timeout.toMillis();
     if (self.isClient()) {
+      // A client leaves time for the response to come back.
+      BroadcastRequest all = toAll(payload, millis - millis / 4);
       routing.ask(
           self.id(),
           all,
           AskOptions.within(timeout),
           result -> done.accept(Result.ok(reach(result))));
     } else {
+      BroadcastRequest all = toAll(payload, millis);
       later(() -> spread(all, reached -> done.accept(Result.ok(reach(Result.ok(reached))))));
     }
+  }
+
+  private BroadcastRequest toAll(Bytes payload, long millis) {
+    Peer self = ring.self();
+    return new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, millis, payload);
   }
 
   /** Without a response, any number of nodes may have received the message. */

@@ -3,13 +3,13 @@ package io.kringle.pubsub.runtime;
 import io.kringle.BroadcastMessage;
 import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
-import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.protocol.Broadcasts;
 import java.time.Duration;
@@ -34,14 +34,16 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   private final CallQueue calls;
   private final Handlers where;
+  private final MemberOnly memberOnly;
   private final Listeners listeners;
 
-  LiveBroadcasts(CallQueue calls, Handlers where, boolean isClient) {
-    this(calls, where, new Listeners());
-    listeners.isClient = isClient;
+  LiveBroadcasts(CallQueue calls, Handlers where, MemberOnly memberOnly) {
+    this(calls, where, memberOnly, new Listeners());
   }
 
-  private LiveBroadcasts(CallQueue calls, Handlers where, Listeners listeners) {
+  private LiveBroadcasts(
+      CallQueue calls, Handlers where, MemberOnly memberOnly, Listeners listeners) {
+    this.memberOnly = memberOnly;
     this.calls = calls;
     this.where = where;
     this.listeners = listeners;
@@ -51,22 +53,17 @@ final class LiveBroadcasts implements KringleBroadcasts {
     private final AtomicInteger count = new AtomicInteger();
     private final List<Handler> all = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
-    private volatile boolean isClient;
   }
 
   @Override
   public KringleBroadcasts onLoop() {
-    return new LiveBroadcasts(calls, where.onLoop(), listeners);
+    return new LiveBroadcasts(calls, where.onLoop(), memberOnly, listeners);
   }
 
   @Override
   public Registration listen(Consumer<BroadcastMessage> handler) {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
-    if (listeners.isClient) {
-      throw new KringleException(
-          KringleException.Kind.INVALID,
-          "a client receives no broadcasts; subscribe to a topic instead");
-    }
+    memberOnly.require("a client receives no broadcasts; subscribe to a topic instead");
     if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
       listeners.count.decrementAndGet();
       throw new IllegalStateException(
@@ -99,7 +96,6 @@ final class LiveBroadcasts implements KringleBroadcasts {
   }
 
   void attach(ProtocolStack stack) {
-    listeners.isClient = stack.ring().self().isClient();
     TopicsLayer.broadcasts(stack).listen(this::heard);
   }
 

@@ -57,7 +57,7 @@ public final class TopicsFeature implements Feature {
   public FeatureRuntime runtime(NodeContext context) {
     return new Api(
         new LiveTopics(context.calls(), context.handlers(), context.payloadTypes()),
-        new LiveBroadcasts(context.calls(), context.handlers(), context.isClient()));
+        new LiveBroadcasts(context.calls(), context.handlers(), context.memberOnly()));
   }
 
   private record Api(LiveTopics topics, LiveBroadcasts broadcasts) implements FeatureRuntime {

@@ -443,7 +443,7 @@ public final class Ring implements Membership {
   @Override
   public void suspect(Peer peer) {
     boolean unseen = !failedPeers.contains(peer) && !probes.isInFlight(peer);
-    if (membership.isMember() && unseen && !leafSet.isSelf(peer) && !peer.isClient()) {
+    if (membership.isMember() && unseen && !leafSet.isSelf(peer) && isBetweenMembers(peer)) {
       probes.begin(peer);
       leafSet
           .neighboursOf(peer)

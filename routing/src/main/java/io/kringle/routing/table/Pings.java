@@ -74,9 +74,12 @@ public final class Pings {
   void askForRow(Peer peer, int row) {
     Target request = new Target(peer, row);
     boolean isSelf = peer.id().equals(ring.self().id());
-    boolean isBetweenMembers = !peer.isClient() && !ring.self().isClient();
+
     boolean isPossible =
-        isBetweenMembers && !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX_PINGS;
+        ring.isBetweenMembers(peer)
+            && !isSelf
+            && !ring.isFailed(peer.id())
+            && asked.size() < MAX_PINGS;
     if (isPossible && !asked.contains(request)) {
       ask(request, 1);
     }

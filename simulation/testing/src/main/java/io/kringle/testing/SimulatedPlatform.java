@@ -11,14 +11,11 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
-import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.spi.Frontend;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -64,23 +61,13 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
-  public void bind(MeterRegistry registry) {
-    // The process is the simulation's, not the node's.
-  }
-
-  @Override
-  public void measure(MetricsSnapshot metrics) {
-    // The threads are the simulation's, not the node's.
-  }
-
-  @Override
   public CompletionStage<Health> health(CompletionStage<Health> ofTheLayers) {
     return ofTheLayers;
   }
 
   @Override
-  public Optional<Relocation> relocation() {
-    return Optional.of(new SimulatedRelocation(instance.directory()));
+  public Relocation relocation() {
+    return new SimulatedRelocation(instance.directory());
   }
 
   @Override

@@ -123,7 +123,8 @@ final class SimulatedSupervisor implements Supervisor {
     }
     CompletableFuture<Result<OnStop>> prepared = new CompletableFuture<>();
     isPreparingStop = true;
-    instance.inStep(stack -> stack.prepareStop(instance.config().stopMode(), prepared::complete));
+    instance.inStep(
+        stack -> stack.lifecycle().prepareStop(instance.config().stopMode(), prepared::complete));
     return prepared;
   }
 
@@ -152,11 +153,13 @@ final class SimulatedSupervisor implements Supervisor {
       return;
     }
     Timer late = instance.world().after(instance.config().departureTimeout(), this::end);
-    stack.stop(
-        () -> {
-          late.cancel();
-          end();
-        });
+    stack
+        .lifecycle()
+        .stop(
+            () -> {
+              late.cancel();
+              end();
+            });
   }
 
   private void end() {

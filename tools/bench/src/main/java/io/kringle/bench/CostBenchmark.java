@@ -84,9 +84,9 @@ public final class CostBenchmark {
             new SimulatedDisk().open(world),
             new RememberedPeers());
     if (nodes.isEmpty()) {
-      stack.create(Id.ofKey("ring"), List.of(), done -> {});
+      stack.lifecycle().create(Id.ofKey("ring"), List.of(), done -> {});
     } else {
-      stack.join(List.of(nodes.get(0).stack().ring().self().endpoint()), done -> {});
+      stack.lifecycle().join(List.of(nodes.get(0).stack().ring().self().endpoint()), done -> {});
     }
     nodes.add(new Node(world, stack));
     return stack;

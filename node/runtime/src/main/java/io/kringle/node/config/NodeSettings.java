@@ -70,7 +70,7 @@ public final class NodeSettings {
       Config merged = ConfigFactory.empty();
       for (Config source :
           List.of(
-              parsed(sources.explicit(), sources.caller()),
+              ConfigFactory.parseMap(sources.explicit(), sources.caller()),
               SettingsEnvironment.read(sources.environment(), known),
               sources
                   .file()
@@ -79,7 +79,7 @@ public final class NodeSettings {
         known.rejectUnknown(source);
         merged = merged.withFallback(source);
       }
-      Config own = parsed(sources.defaults(), "default of " + sources.caller());
+      Config own = ConfigFactory.parseMap(sources.defaults(), "default of " + sources.caller());
       known.rejectUnknown(own);
       Config defaults = own.withFallback(known.defaults());
       Config all = merged.withFallback(defaults).resolve();
@@ -88,7 +88,8 @@ public final class NodeSettings {
       }
       return new NodeSettings(known, all);
     } catch (ConfigException invalid) {
-      throw new IllegalArgumentException(firstLine(invalid), invalid);
+      String firstLine = String.valueOf(invalid.getMessage()).lines().findFirst().orElse("");
+      throw new IllegalArgumentException(firstLine, invalid);
     }
   }
 
@@ -97,11 +98,8 @@ public final class NodeSettings {
    */
   private static Config clientDefaults(Config all) {
     boolean isLocal = all.getStringList("seeds").stream().allMatch(LOOPBACK.asMatchPredicate());
-    return parsed(Map.of("listen", isLocal ? "127.0.0.1:0" : "0.0.0.0:0"), "default of a client");
-  }
-
-  private static Config parsed(Map<String, ?> settings, String origin) {
-    return ConfigFactory.parseMap(settings, origin);
+    return ConfigFactory.parseMap(
+        Map.of("listen", isLocal ? "127.0.0.1:0" : "0.0.0.0:0"), "default of a client");
   }
 
   /**
@@ -136,35 +134,20 @@ public final class NodeSettings {
     return warnings;
   }
 
-  private static String firstLine(ConfigException problem) {
-    String text = String.valueOf(problem.getMessage());
-    int end = text.indexOf('\n');
-    return end < 0 ? text : text.substring(0, end);
-  }
-
   public NodeConfig config() {
     return config;
   }
 
   /** Returns the effective settings as lines of HOCON, each with its origin in a comment. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>();
-    for (String name : known.names()) {
-      ConfigValue value = settings.getValue(name);
-      lines.add(
-          KnownSettings.ROOT
-              + "."
-              + name
-              + " = "
-              + value.render(ConfigRenderOptions.concise())
-              + "  # "
-              + origin(name, value));
-    }
-    return List.copyOf(lines);
+    return known.names().stream().map(this::line).toList();
   }
 
-  private String origin(String name, ConfigValue value) {
+  private String line(String name) {
+    ConfigValue value = settings.getValue(name);
     boolean isDefault = value.origin().equals(known.defaults().getValue(name).origin());
-    return isDefault ? "default" : KnownSettings.where(value);
+    String origin = isDefault ? "default" : KnownSettings.where(value);
+    String text = value.render(ConfigRenderOptions.concise());
+    return "%s.%s = %s  # %s".formatted(KnownSettings.ROOT, name, text, origin);
   }
 }

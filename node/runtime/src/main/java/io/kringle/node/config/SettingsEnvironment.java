@@ -5,12 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -39,18 +37,16 @@ final class SettingsEnvironment {
 
   /** Returns the settings among the variables, or throws if a value is not UTF-8. */
   static Config read(Map<String, String> environment, KnownSettings known) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    known.names().forEach(name -> settings.put(variable(name), name));
     Config read = ConfigFactory.empty();
-    for (Map.Entry<String, String> entry : new TreeMap<>(environment).entrySet()) {
-      String variable = entry.getKey();
-      String setting = settings.get(variable);
-      if (setting != null) {
-        if (entry.getValue().contains("\uFFFD")) {
+    for (String setting : known.names()) {
+      String variable = variable(setting);
+      String text = environment.get(variable);
+      if (text != null) {
+        if (text.contains("\uFFFD")) {
           throw new IllegalArgumentException(
               "the environment variable " + variable + " is not UTF-8");
         }
-        Object value = value(entry.getValue(), known.isList(setting));
+        Object value = value(text, known.isList(setting));
         read =
             read.withValue(
                 setting, ConfigValueFactory.fromAnyRef(value, "environment " + variable));

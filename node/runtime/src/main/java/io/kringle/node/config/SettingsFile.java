@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -104,30 +102,19 @@ final class SettingsFile {
   }
 
   private static void refuseMisplaced(Config all, KnownSettings known) {
-    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(all.root()).entrySet()) {
-      String key = entry.getKey();
-      if (key.equals(KnownSettings.ROOT)) {
-        continue;
-      }
-      if (known.contains(key)) {
-        throw new IllegalArgumentException(
-            "the setting "
-                + key
-                + " in "
-                + KnownSettings.where(entry.getValue())
-                + " is outside kringle { … }, where it has no effect");
-      }
-      if (entry.getValue() instanceof ConfigObject
-          && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
-        throw new IllegalArgumentException(
-            "unknown object "
-                + key
-                + " in "
-                + KnownSettings.where(entry.getValue())
-                + "; did you mean "
-                + KnownSettings.ROOT
-                + "?");
-      }
-    }
+    new TreeMap<>(all.root().withoutKey(KnownSettings.ROOT))
+        .forEach(
+            (key, value) -> {
+              String place = key + " in " + KnownSettings.where(value);
+              if (known.contains(key)) {
+                throw new IllegalArgumentException(
+                    "the setting " + place + " is outside kringle { … }, where it has no effect");
+              }
+              if (value instanceof ConfigObject
+                  && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
+                throw new IllegalArgumentException(
+                    "unknown object " + place + "; did you mean " + KnownSettings.ROOT + "?");
+              }
+            });
   }
 }

@@ -52,7 +52,8 @@ public final class RingEntry {
   /**
    * Enters the ring, in a step of the node.
    *
-   * @param beforeJoin may put another step, such as the request for an id, before a first join
+   * @param beforeJoin may put another step, such as the request for an id, before a member's first
+   *     join
    * @param done receives the ring id
    */
   public void enter(
@@ -66,34 +67,36 @@ public final class RingEntry {
           }
           done.accept(result);
         };
-    boolean isClient = stack.ring().self().isClient();
     if (resumed.isPresent()) {
-      stack.resume(resumed.get(), seeds, remember);
-    } else if (seeds.isEmpty() && !isClient) {
+      stack.lifecycle().resume(resumed.get(), seeds, remember);
+    } else if (stack.ring().self().isClient()) {
+      join(stack, remember);
+    } else if (seeds.isEmpty()) {
       foundAlone(stack, remember);
-    } else if (config.expect() > 0 && !isClient) {
+    } else if (config.expect() > 0) {
       beforeJoin.apply(this::foundWithSeeds).accept(stack, remember);
     } else {
       beforeJoin
-          .apply((same, joined) -> same.join(seeds, joined))
+          .apply(this::join)
           .accept(
-              stack,
-              config.mayStartRing() && !isClient
-                  ? result -> orFound(stack, result, remember)
-                  : remember);
+              stack, config.mayStartRing() ? result -> orFound(stack, result, remember) : remember);
     }
   }
 
+  private void join(ProtocolStack stack, Consumer<Result<Id>> done) {
+    stack.lifecycle().join(seeds, done);
+  }
+
   private void foundWithSeeds(ProtocolStack stack, Consumer<Result<Id>> done) {
-    stack.found(stack.drawId(), seeds, config.expect(), done);
+    stack.lifecycle().found(stack.drawId(), seeds, config.expect(), done);
   }
 
   /** An earlier process at this address may have been in a ring, whose members then call. */
   private void foundAlone(ProtocolStack stack, Consumer<Result<Id>> done) {
     if (isNewAddress) {
-      stack.create(stack.drawId(), seeds, done);
+      stack.lifecycle().create(stack.drawId(), seeds, done);
     } else {
-      stack.found(stack.drawId(), List.of(stack.ring().self().endpoint()), 1, done);
+      stack.lifecycle().found(stack.drawId(), List.of(stack.ring().self().endpoint()), 1, done);
     }
   }
 
@@ -105,7 +108,7 @@ public final class RingEntry {
       // The node is its only seed.
       foundAlone(stack, done);
     } else if (failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
-      stack.create(stack.drawId(), seeds, done);
+      stack.lifecycle().create(stack.drawId(), seeds, done);
     } else {
       done.accept(joined);
     }

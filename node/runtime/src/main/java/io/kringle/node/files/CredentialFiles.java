@@ -7,7 +7,6 @@ import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -79,7 +78,7 @@ final class CredentialFiles {
     } catch (IOException | IllegalArgumentException unusable) {
       throw ApiFailures.cannotStart(
           "cannot use %s: %s; it must contain the output of 'kringle ring-key certificate'"
-              .formatted(file, reason(unusable)),
+              .formatted(file, NodeFiles.reason(unusable)),
           unusable);
     }
   }
@@ -106,17 +105,8 @@ final class CredentialFiles {
   private static KringleException unusable(Path file, Exception why) {
     return ApiFailures.cannotStart(
         "cannot use the certificate %s: %s; replace it with the output of 'kringle ring-key admit'"
-            .formatted(file, reason(why)),
+            .formatted(file, NodeFiles.reason(why)),
         why);
-  }
-
-  /** Describes a file error for an operator. */
-  static String reason(Exception why) {
-    return why instanceof NoSuchFileException missing
-        ? "there is no file " + missing.getFile()
-        : why instanceof IllegalArgumentException
-            ? String.valueOf(why.getMessage())
-            : DataDirectory.reason(why);
   }
 
   /** Returns whether a file has changed since it was last read. */

@@ -10,7 +10,6 @@ import io.kringle.ring.Id;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,18 +115,16 @@ public final class DataDirectory implements AutoCloseable {
    */
   static void requireNameable(String name, String encoding) {
     if (name.codePoints().anyMatch(point -> point > 0xFFFF)) {
-      throw ApiFailures.cannotStart(
-          "the data directory "
-              + name
-              + " has a character beyond U+FFFF in its name, which the storage engine cannot open;"
+      throw refusal(
+          name,
+          "has a character beyond U+FFFF in its name, which the storage engine cannot open;"
               + " rename it");
     }
     boolean isAscii = name.codePoints().allMatch(point -> point < 0x80);
     if (!isAscii && !encoding.equalsIgnoreCase("UTF-8")) {
-      throw ApiFailures.cannotStart(
-          "the data directory "
-              + name
-              + " has a name that is not ASCII, and this process has no UTF-8 locale;"
+      throw refusal(
+          name,
+          "has a name that is not ASCII, and this process has no UTF-8 locale;"
               + " set LC_ALL to one, such as C.UTF-8");
     }
   }
@@ -136,19 +132,17 @@ public final class DataDirectory implements AutoCloseable {
   private static FileChannel lock(Path path) {
     FileChannel channel;
     if (Files.exists(path) && !Files.isDirectory(path)) {
-      throw ApiFailures.cannotStart("the data directory " + path + " is not a directory");
+      throw refusal(path, "is not a directory");
     }
     try {
       PrivateFiles.createDirectory(path);
       Path file = path.resolve("lock");
       channel = FileChannel.open(file, LOCK_OPTIONS, PrivateFiles.attributes(file));
     } catch (IOException unwritable) {
-      throw ApiFailures.cannotStart(
-          "cannot write to the data directory " + path + ": " + reason(unwritable), unwritable);
+      throw NodeFiles.failure("cannot write to the data directory " + path, unwritable);
     }
     if (!tryLock(path, channel)) {
-      KringleException inUse =
-          ApiFailures.cannotStart("the data directory " + path + " is in use by another node");
+      KringleException inUse = refusal(path, "is in use by another node");
       closeQuietly(channel, inUse);
       throw inUse;
     }
@@ -177,7 +171,7 @@ public final class DataDirectory implements AutoCloseable {
           "other users have access to the data directory {}, and the node cannot restrict its"
               + " permissions: {}",
           path,
-          reason(notOurs));
+          NodeFiles.reason(notOurs));
     }
   }
 
@@ -186,19 +180,17 @@ public final class DataDirectory implements AutoCloseable {
     try {
       PrivateFiles.close(path);
     } catch (IOException notNow) {
-      LOG.debug("cannot restrict the permissions of {}: {}", path, reason(notNow));
+      LOG.debug("cannot restrict the permissions of {}: {}", path, NodeFiles.reason(notNow));
     }
   }
 
   private static boolean tryLock(Path path, FileChannel channel) {
     try {
-      @Nullable FileLock lock = channel.tryLock();
-      return lock != null;
+      return channel.tryLock() != null;
     } catch (OverlappingFileLockException heldByThisProcess) {
       return false;
     } catch (IOException impossible) {
-      throw ApiFailures.cannotStart(
-          "cannot lock the data directory " + path + ": " + reason(impossible), impossible);
+      throw NodeFiles.failure("cannot lock the data directory " + path, impossible);
     }
   }
 
@@ -208,36 +200,24 @@ public final class DataDirectory implements AutoCloseable {
    */
   private static void refuseOrphans(Path path) {
     if (Files.exists(path.resolve(RECORDS))) {
-      throw ApiFailures.cannotStart(
-          "the data directory "
-              + path
-              + " holds records, but identity.json, which names the node that they belong to, is"
+      throw refusal(
+          path,
+          "holds records, but identity.json, which names the node that they belong to, is"
               + " missing");
     }
   }
 
   private static void requireSameId(Path path, Identity identity, Optional<Id> wanted) {
     if (wanted.isPresent() && !wanted.get().equals(identity.id())) {
-      throw ApiFailures.cannotStart(
-          "the data directory "
-              + path
-              + " belongs to node "
-              + identity.id()
-              + ", not to "
-              + wanted.get()
-              + ": remove the setting kringle.id, or use another directory");
+      throw refusal(
+          path,
+          "belongs to node %s, not to %s: remove the setting kringle.id, or use another directory"
+              .formatted(identity.id(), wanted.get()));
     }
   }
 
-  /**
-   * Returns the class and the first line of an exception. The message alone may be just the name of
-   * a file.
-   */
-  static String reason(Exception problem) {
-    String text = problem.getMessage() == null ? "" : problem.getMessage();
-    int end = text.indexOf('\n');
-    return problem.getClass().getSimpleName()
-        + (text.isEmpty() ? "" : ": " + (end < 0 ? text : text.substring(0, end)));
+  private static KringleException refusal(Object directory, String reason) {
+    return ApiFailures.cannotStart("the data directory " + directory + " " + reason);
   }
 
   private static void closeQuietly(FileChannel channel, RuntimeException because) {
@@ -275,25 +255,24 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Changes the id of a node that is in no ring and has no replicas. */
   public void assignId(Id id) {
-    Identity changed = new Identity(id, identity.incarnation(), Optional.empty());
-    new IdentityFile(path).write(changed, false);
+    store(new Identity(id, identity.incarnation(), Optional.empty()), false);
+  }
+
+  private void store(Identity changed, boolean recordsGoAside) {
+    new IdentityFile(path).write(changed, recordsGoAside);
     identity = changed;
   }
 
   /** Persists the id of the ring. */
   public void joinedRing(Id ringId) {
     if (identity.ringId().filter(ringId::equals).isEmpty()) {
-      Identity changed = identity.inRing(ringId);
-      new IdentityFile(path).write(changed, false);
-      identity = changed;
+      store(identity.inRing(ringId), false);
     }
   }
 
   /** Stores that the node belongs to no ring, and deletes the records of the earlier one. */
   public void leftRing() {
-    Identity changed = new Identity(identity.id(), identity.incarnation(), Optional.empty());
-    new IdentityFile(path).write(changed, false);
-    identity = changed;
+    assignId(identity.id());
     delete(records());
   }
 
@@ -306,13 +285,10 @@ public final class DataDirectory implements AutoCloseable {
     if (staysAway) {
       new LeftMarker(path).write();
     }
-    Identity changed = new Identity(identity.id(), newIncarnation, Optional.empty());
-    IdentityFile file = new IdentityFile(path);
-    file.write(changed, true);
-    identity = changed;
+    store(new Identity(identity.id(), newIncarnation, Optional.empty()), true);
     delete(records());
     delete(peers());
-    file.write(changed, false);
+    store(identity, false);
   }
 
   /** Throws if the node has left its ring, and the operator has not allowed its return. */
@@ -336,10 +312,8 @@ public final class DataDirectory implements AutoCloseable {
    * @return the directory of the backup
    */
   public Path becomeNewMember(String reason, RandomGenerator random) {
-    Identity changed = identity.withIncarnation(random.nextLong());
-    new IdentityFile(path).write(changed, true);
-    identity = changed;
-    Path place = setAside(path, changed);
+    store(identity.withIncarnation(random.nextLong()), true);
+    Path place = setAside(path, identity);
     LOG.error(
         "{}: the node starts as a new member and catches up from the others; its old records are"
             + " kept in {}",
@@ -356,8 +330,7 @@ public final class DataDirectory implements AutoCloseable {
       new IdentityFile(path).write(identity, false);
       return place;
     } catch (IOException failed) {
-      throw ApiFailures.cannotStart(
-          "cannot move the records of " + path + " to a backup: " + reason(failed), failed);
+      throw NodeFiles.failure("cannot move the records of " + path + " to a backup", failed);
     }
   }
 
@@ -388,7 +361,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       RecordBackups.delete(tree);
     } catch (IOException | UncheckedIOException failed) {
-      throw ApiFailures.cannotStart("cannot empty " + tree + ": " + reason(failed), failed);
+      throw NodeFiles.failure("cannot empty " + tree, failed);
     }
   }
 
@@ -399,7 +372,7 @@ public final class DataDirectory implements AutoCloseable {
           ? Optional.of(Endpoint.parse(Files.readString(endpoint()).strip()))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.warn("ignoring unreadable {}: {}", endpoint(), reason(unreadable));
+      LOG.warn("ignoring unreadable {}: {}", endpoint(), NodeFiles.reason(unreadable));
       return Optional.empty();
     }
   }
@@ -412,7 +385,7 @@ public final class DataDirectory implements AutoCloseable {
       try {
         AtomicFile.write(endpoint(), (now + "\n").getBytes(UTF_8));
       } catch (IOException unwritable) {
-        LOG.warn("cannot write {}: {}", endpoint(), reason(unwritable));
+        LOG.warn("cannot write {}: {}", endpoint(), NodeFiles.reason(unwritable));
       }
     }
   }
@@ -432,7 +405,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       RecordBackups.delete(path.resolve(SCRATCH));
     } catch (IOException | UncheckedIOException failed) {
-      LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), reason(failed));
+      LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), NodeFiles.reason(failed));
     }
     try {
       lockFile.close();

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleException;
-import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import java.io.IOException;
@@ -42,8 +41,7 @@ final class IdentityFile {
     try {
       return json().path(ASIDE).asBoolean();
     } catch (IOException unreadable) {
-      throw ApiFailures.cannotStart(
-          "cannot read " + file + ": " + DataDirectory.reason(unreadable), unreadable);
+      throw NodeFiles.failure("cannot read " + file, unreadable);
     }
   }
 
@@ -64,8 +62,7 @@ final class IdentityFile {
           Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asText()));
       return new Identity(Id.ofHex(json.path("id").asText()), incarnation.asLong(), ringId);
     } catch (IOException | IllegalArgumentException unreadable) {
-      throw ApiFailures.cannotStart(
-          "cannot read " + file + ": " + DataDirectory.reason(unreadable), unreadable);
+      throw NodeFiles.failure("cannot read " + file, unreadable);
     }
   }
 
@@ -84,11 +81,6 @@ final class IdentityFile {
     if (recordsGoAside) {
       json.put(ASIDE, true);
     }
-    try {
-      AtomicFile.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
-    } catch (IOException unwritable) {
-      throw ApiFailures.cannotStart(
-          "cannot write " + file + ": " + DataDirectory.reason(unwritable), unwritable);
-    }
+    NodeFiles.write(file, json.toPrettyString());
   }
 }

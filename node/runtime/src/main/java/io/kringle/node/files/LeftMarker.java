@@ -1,10 +1,6 @@
 package io.kringle.node.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -26,11 +22,7 @@ public record LeftMarker(Path directory) {
   }
 
   void write() {
-    try {
-      AtomicFile.write(file(), TEXT.getBytes(UTF_8));
-    } catch (IOException unwritable) {
-      throw ApiFailures.cannotStart("cannot write " + file() + ": " + unwritable, unwritable);
-    }
+    NodeFiles.write(file(), TEXT);
   }
 
   void refuseIfPresent() {

@@ -3,7 +3,6 @@ package io.kringle.node.files;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.common.io.AtomicFile;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,11 +23,7 @@ record MoveFile(Path directory, Path records) {
   }
 
   void write(Id target, Optional<String> certificate) {
-    try {
-      AtomicFile.write(file(), (target + "\n" + certificate.orElse("")).getBytes(US_ASCII));
-    } catch (IOException unwritable) {
-      throw failure(unwritable);
-    }
+    NodeFiles.write(file(), target + "\n" + certificate.orElse(""));
   }
 
   /** Makes the change, if there is one. Each step may be repeated. */
@@ -51,13 +46,7 @@ record MoveFile(Path directory, Path records) {
       }
       Files.delete(file());
     } catch (IOException | UncheckedIOException | IllegalArgumentException failed) {
-      throw failure(failed);
+      throw NodeFiles.failure("cannot move the node as " + file() + " says", failed);
     }
-  }
-
-  private RuntimeException failure(Exception cause) {
-    return ApiFailures.cannotStart(
-        "cannot move the node as %s says: %s".formatted(file(), DataDirectory.reason(cause)),
-        cause);
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.KringleException;
 import io.kringle.common.io.AtomicFile;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
@@ -29,8 +28,7 @@ public final class NodeKeyFile {
       AtomicFile.write(file, certificate.getBytes(US_ASCII));
       return file;
     } catch (IOException | IllegalArgumentException unusable) {
-      throw ApiFailures.cannotStart(
-          "cannot write " + file + ": " + CredentialFiles.reason(unusable), unusable);
+      throw NodeFiles.failure("cannot write " + file, unusable);
     }
   }
 
@@ -50,8 +48,7 @@ public final class NodeKeyFile {
       AtomicFile.write(file, key.toPem().getBytes(US_ASCII));
       return key;
     } catch (IOException | IllegalArgumentException unusable) {
-      throw ApiFailures.cannotStart(
-          "cannot use " + file + ": " + CredentialFiles.reason(unusable), unusable);
+      throw NodeFiles.failure("cannot use " + file, unusable);
     }
   }
 }

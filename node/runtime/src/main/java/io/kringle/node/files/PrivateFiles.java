@@ -1,19 +1,18 @@
 package io.kringle.node.files;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -71,57 +70,31 @@ final class PrivateFiles {
   static List<Open> close(Path top) throws IOException {
     List<Open> found = new ArrayList<>();
     if (hasPermissions(top)) {
-      Files.walkFileTree(top, new Closing(found));
+      close(top, found);
     }
     return found;
   }
 
-  private static final class Closing extends SimpleFileVisitor<Path> {
-    private final List<Open> found;
-
-    Closing(List<Open> found) {
-      this.found = found;
-    }
-
-    @Override
-    public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
-        throws IOException {
-      close(directory);
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      if (!attributes.isSymbolicLink()) {
-        close(file);
+  private static void close(Path path, List<Open> found) throws IOException {
+    try {
+      PosixFileAttributes attributes =
+          Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      Set<PosixFilePermission> owners = new HashSet<>(attributes.permissions());
+      if (!attributes.isSymbolicLink() && owners.retainAll(DIRECTORY)) {
+        found.add(new Open(path, PosixFilePermissions.toString(attributes.permissions())));
+        Files.setPosixFilePermissions(path, owners);
       }
-      return FileVisitResult.CONTINUE;
-    }
-
-    /** Ignores files that are gone, as RocksDB deletes files at any time. */
-    @Override
-    public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-      if (failure instanceof NoSuchFileException) {
-        return FileVisitResult.CONTINUE;
-      }
-      throw failure;
-    }
-
-    private void close(Path path) throws IOException {
-      PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-      try {
-        PosixFileAttributes attributes = view.readAttributes();
-        Set<PosixFilePermission> allowed = attributes.permissions();
-        Set<PosixFilePermission> owners = EnumSet.noneOf(PosixFilePermission.class);
-        owners.addAll(allowed);
-        owners.retainAll(DIRECTORY);
-        if (!owners.equals(allowed)) {
-          found.add(new Open(path, PosixFilePermissions.toString(allowed)));
-          view.setPermissions(owners);
+      if (attributes.isDirectory()) {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+          for (Path child : children) {
+            close(child, found);
+          }
         }
-      } catch (NoSuchFileException gone) {
-        // RocksDB has deleted it.
       }
+    } catch (NoSuchFileException gone) {
+      // RocksDB deletes files at any time.
+    } catch (DirectoryIteratorException unreadable) {
+      throw unreadable.getCause();
     }
   }
 }

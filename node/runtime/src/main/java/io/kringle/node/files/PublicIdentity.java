@@ -1,9 +1,5 @@
 package io.kringle.node.files;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import io.kringle.KringleException;
-import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -109,26 +105,13 @@ final class PublicIdentity {
       return Optional.of(Kept.parse(Files.readString(file.get())))
           .filter(read -> asked.isValid(key, read.nonce));
     } catch (IOException | NumberFormatException unusable) {
-      throw unusable(file.get(), unusable);
+      throw NodeFiles.failure("cannot use " + file.get(), unusable);
     }
   }
 
   private void keep(Kept present) {
     kept = Optional.of(present);
-    file.ifPresent(place -> write(place, present.line()));
-  }
-
-  private static void write(Path place, String line) {
-    try {
-      AtomicFile.write(place, line.getBytes(US_ASCII));
-    } catch (IOException unwritable) {
-      throw unusable(place, unwritable);
-    }
-  }
-
-  private static KringleException unusable(Path place, Exception reason) {
-    return ApiFailures.cannotStart(
-        "cannot use " + place + ": " + CredentialFiles.reason(reason), reason);
+    file.ifPresent(place -> NodeFiles.write(place, present.line()));
   }
 
   private long search() {

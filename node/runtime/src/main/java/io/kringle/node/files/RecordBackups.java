@@ -3,7 +3,6 @@ package io.kringle.node.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,17 +60,14 @@ final class RecordBackups {
 
   /** Returns the numbers of the backups, ascending. */
   private List<Integer> numbers() throws IOException {
-    List<Integer> numbers = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
-      for (Path each : files.toList()) {
-        String name = each.getFileName().toString();
-        if (name.matches(PREFIX + "\\d{1,9}")) {
-          numbers.add(Integer.parseInt(name.substring(PREFIX.length())));
-        }
-      }
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.matches(PREFIX + "\\d{1,9}"))
+          .map(name -> Integer.parseInt(name.substring(PREFIX.length())))
+          .sorted()
+          .toList();
     }
-    numbers.sort(Comparator.naturalOrder());
-    return numbers;
   }
 
   /** Deletes a directory with its content, if it exists. */

@@ -55,7 +55,7 @@ final class RevocationFile {
       appendMissing();
       report(invalidLines);
     } catch (IOException unusable) {
-      report(Optional.of("cannot use " + file + ": " + DataDirectory.reason(unusable)));
+      report(Optional.of("cannot use " + file + ": " + NodeFiles.reason(unusable)));
     }
     return fresh;
   }

@@ -1,9 +1,5 @@
 package io.kringle.node.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.kringle.common.io.AtomicFile;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,11 +29,6 @@ public record UnreachableFile(Path directory) {
 
   /** Writes the file, or throws a {@link io.kringle.KringleException} that names it. */
   public void write(Endpoint address, String reason) {
-    try {
-      AtomicFile.write(path(), (address + "\n" + reason + "\n").getBytes(UTF_8));
-    } catch (IOException failed) {
-      throw ApiFailures.cannotStart(
-          "cannot write " + path() + ": " + DataDirectory.reason(failed), failed);
-    }
+    NodeFiles.write(path(), address + "\n" + reason + "\n");
   }
 }

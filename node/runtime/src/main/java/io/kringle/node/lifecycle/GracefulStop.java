@@ -4,6 +4,7 @@ import io.kringle.OnStop;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.Layers;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Event;
 import io.kringle.ring.World;
@@ -24,7 +25,7 @@ final class GracefulStop {
 
   private final World world;
   private final Replication replication;
-  private final List<Layer> layers;
+  private final Layers layers;
   private final Duration within;
   private final List<Consumer<Result<OnStop>>> waiting = new ArrayList<>();
   private Optional<OnStop> mode = Optional.empty();
@@ -32,7 +33,7 @@ final class GracefulStop {
   private long deadline;
 
   /** Creates the operation, which waits for at most {@code within}. */
-  GracefulStop(World world, Replication replication, List<Layer> layers, Duration within) {
+  GracefulStop(World world, Replication replication, Layers layers, Duration within) {
     this.world = world;
     this.replication = replication;
     this.layers = layers;
@@ -63,10 +64,10 @@ final class GracefulStop {
     mode = Optional.of(wanted);
     deadline = world.now() + within.toNanos();
     if (leaves()) {
-      layers.forEach(layer -> layer.setLeaving(true));
+      layers.all().forEach(layer -> layer.setLeaving(true));
       replication.handOver(this::awaitLayers);
     } else {
-      layers.forEach(Layer::prepareStop);
+      layers.all().forEach(Layer::prepareStop);
       replication.prepareRestart(this::awaitLayers);
     }
   }
@@ -77,7 +78,7 @@ final class GracefulStop {
 
   private void awaitLayers() {
     List<String> pending = new ArrayList<>();
-    for (Layer layer : layers) {
+    for (Layer layer : layers.all()) {
       (leaves() ? layer.pendingHandOver() : layer.pendingStop()).ifPresent(pending::add);
       if (leaves() && replication.hasStayingPeer()) {
         layer.lastCopies().ifPresent(what -> pending.add("the last copies of some " + what));

@@ -4,23 +4,23 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.Layers;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Waits until the layers of a leaving node have handed over what they store outside the arcs. */
 final class LayerHandOver {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final World world;
-  private final List<Layer> layers;
+  private final Layers layers;
   private Optional<Consumer<Result<Duration>>> waiting = Optional.empty();
   private Timer timer = Timer.NONE;
 
-  LayerHandOver(World world, List<Layer> layers) {
+  LayerHandOver(World world, Layers layers) {
     this.world = world;
     this.layers = layers;
   }
@@ -34,14 +34,14 @@ final class LayerHandOver {
    */
   void begin(boolean forced, Duration within, Consumer<Result<Duration>> done) {
     waiting = Optional.of(done);
-    layers.forEach(layer -> layer.setLeaving(true));
+    layers.all().forEach(layer -> layer.setLeaving(true));
     poll(forced, within, world.now());
   }
 
   private void poll(boolean forced, Duration within, long start) {
     Duration left = within.minusNanos(world.now() - start);
-    List<String> pending = names(Layer::pendingHandOver);
-    List<String> last = names(Layer::lastCopies);
+    List<String> pending = layers.ask(Layer::pendingHandOver);
+    List<String> last = layers.ask(Layer::lastCopies);
     boolean mayGo = pending.isEmpty() || (forced && left.compareTo(within.dividedBy(2)) <= 0);
     if (mayGo && last.isEmpty()) {
       end(Result.ok(left));
@@ -57,20 +57,6 @@ final class LayerHandOver {
     } else {
       timer = world.after(POLL_INTERVAL, () -> poll(forced, within, start));
     }
-  }
-
-  private List<String> names(Function<Layer, Optional<String>> query) {
-    return layers.stream().flatMap(layer -> query.apply(layer).stream()).toList();
-  }
-
-  /** Lets one layer after the other delete what it has handed over. */
-  void erase(Runnable done) {
-    Runnable rest = done;
-    for (Layer layer : layers) {
-      Runnable next = rest;
-      rest = () -> layer.erase(next);
-    }
-    rest.run();
   }
 
   /** Fails the hand-over if it is still running. */

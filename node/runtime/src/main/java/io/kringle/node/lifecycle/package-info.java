@@ -1,4 +1,4 @@
-/** The graceful stop of a member. */
+/** The entry, stop and leave of members and clients. */
 @NullMarked
 package io.kringle.node.lifecycle;
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the metrics of a node. The layers' values are copied in at each scrape, so counting costs
  * the node nothing.
  */
-final class Meters {
+public final class Meters {
   private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
 
   private final PrometheusMeterRegistry registry =
@@ -44,24 +44,24 @@ final class Meters {
   private volatile Map<Series, Double> latestSeries = Map.of();
   private volatile @Nullable MeterExport export;
 
-  Meters() {
+  public Meters() {
     registry.config().meterFilter(new MeterConventions());
   }
 
-  MeterRegistry registry() {
+  public MeterRegistry registry() {
     return registry;
   }
 
   /**
    * Copies the layers' values, and returns all meters in the Prometheus text format. Thread-safe.
    */
-  synchronized String scrape(MetricsSnapshot metrics) {
+  public synchronized String scrape(MetricsSnapshot metrics) {
     update(metrics);
     return registry.scrape();
   }
 
   /** Mirrors present and future meters in another registry, until {@link #endExport}. */
-  void export(MeterRegistry target, String endpoint) {
+  public void export(MeterRegistry target, String endpoint) {
     MeterExport started = new MeterExport(target, endpoint);
     export = started;
     registry.config().onMeterAdded(started::add).onMeterRemoved(started::remove);
@@ -69,7 +69,7 @@ final class Meters {
   }
 
   /** Copies the layers' values periodically, because the other registry cannot ask for them. */
-  void keepCurrent(
+  public void keepCurrent(
       Supplier<CompletionStage<MetricsSnapshot>> measure, KringleClock clock, Executor thread) {
     if (export != null) {
       measure
@@ -81,7 +81,8 @@ final class Meters {
     }
   }
 
-  void endExport() {
+  /** Removes the mirrored meters from the other registry. */
+  public void endExport() {
     MeterExport ending = export;
     export = null;
     if (ending != null) {
@@ -107,23 +108,19 @@ final class Meters {
 
   private synchronized void update(MetricsSnapshot metrics) {
     updateSeries(metrics.labelled());
-    metrics
-        .counters()
-        .forEach(
-            (name, value) -> {
-              if (latest.put(name, value) == null) {
-                FunctionCounter.builder(name, latest, values -> values.getOrDefault(name, 0.0))
-                    .register(registry);
-              }
-            });
-    metrics
-        .gauges()
-        .forEach(
-            (name, value) -> {
-              if (latest.put(name, value) == null) {
-                Gauge.builder(name, latest, values -> values.getOrDefault(name, 0.0))
-                    .register(registry);
-              }
-            });
+    for (String name : store(metrics.counters())) {
+      FunctionCounter.builder(name, latest, all -> all.getOrDefault(name, 0.0)).register(registry);
+    }
+    for (String name : store(metrics.gauges())) {
+      Gauge.builder(name, latest, all -> all.getOrDefault(name, 0.0)).register(registry);
+    }
+  }
+
+  /** Stores values, and returns the names that are new. */
+  private List<String> store(Map<String, Double> values) {
+    List<String> added =
+        values.keySet().stream().filter(name -> !latest.containsKey(name)).toList();
+    latest.putAll(values);
+    return added;
   }
 }

@@ -2,29 +2,45 @@ package io.kringle.node.metrics;
 
 import io.kringle.Health;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.ArcHealth;
+import io.kringle.replication.ArcStatus;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
+import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.membership.Membership;
 import io.kringle.ring.placement.Zones;
 import io.kringle.routing.RouterStats;
 import io.kringle.transport.nat.NatStats;
+import java.time.Duration;
+import java.util.List;
 
 /** Converts the statistics of the ring, routing and replication to metrics. */
-final class StackMetrics {
+public final class StackMetrics {
 
   private StackMetrics() {}
 
-  static void add(Health health, MetricsSnapshot metrics) {
-    metrics
+  /** Returns the metrics of the layers that every node has. */
+  public static MetricsSnapshot of(
+      Membership ring, RouterStats routing, NatStats nat, Replication replication, Health health) {
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    add(ring, metrics);
+    add(routing, metrics);
+    add(nat, metrics);
+    add(replication.stats(), metrics);
+    add(replication.collections().memory(), metrics);
+    add(replication.suspended(), metrics);
+    addArcs(replication, metrics);
+    return metrics
         .gauge("health.problems", health.problems().size())
         .gauge("health.risks", health.risks().size());
   }
 
-  static void add(Membership ring, MetricsSnapshot metrics) {
+  private static void add(Membership ring, MetricsSnapshot metrics) {
     metrics
         .gauge("ring.active", ring.isActive() ? 1 : 0)
         .gauge("ring.leaves", ring.leafSet().peers().size())
@@ -33,7 +49,7 @@ final class StackMetrics {
         .gauge("ring.failed", ring.failed());
   }
 
-  static void add(SuspendedCollections collections, MetricsSnapshot metrics) {
+  private static void add(SuspendedCollections collections, MetricsSnapshot metrics) {
     long suspended =
         collections.list().stream().filter(it -> it.state() == Suspension.State.SUSPENDED).count();
     metrics
@@ -41,7 +57,7 @@ final class StackMetrics {
         .counter("collections.suspensions", collections.total());
   }
 
-  static void add(RouterStats stats, MetricsSnapshot metrics) {
+  private static void add(RouterStats stats, MetricsSnapshot metrics) {
     metrics
         .counter("routing.routed", stats.routed())
         .counter("routing.delivered", stats.delivered())
@@ -53,7 +69,7 @@ final class StackMetrics {
         .gauge("routing.table.size", stats.tableSize());
   }
 
-  static void add(NatStats stats, MetricsSnapshot metrics) {
+  private static void add(NatStats stats, MetricsSnapshot metrics) {
     metrics
         .gauge("nat.relays", stats.relays())
         .counter("nat.paths.relayed", stats.relayedPaths())
@@ -65,7 +81,7 @@ final class StackMetrics {
         .counter("relay.refusals", stats.refusals());
   }
 
-  static void add(LeaderMemory memory, MetricsSnapshot metrics) {
+  private static void add(LeaderMemory memory, MetricsSnapshot metrics) {
     metrics
         .gauge("leader.memory.used.bytes", (double) memory.requiredBytes())
         .gauge("leader.memory.cached.bytes", (double) memory.cachedBytes())
@@ -73,7 +89,7 @@ final class StackMetrics {
         .gauge("leader.memory.unloaded", memory.unloaded());
   }
 
-  static void add(ReplicationStats stats, MetricsSnapshot metrics) {
+  private static void add(ReplicationStats stats, MetricsSnapshot metrics) {
     metrics
         .gauge("replication.arcs", stats.arcs())
         .gauge("replication.leading", stats.leading())
@@ -96,5 +112,28 @@ final class StackMetrics {
       limit = (double) memory.limitBytes();
     }
     metrics.gauge("storage.memory.used.bytes", used).gauge("storage.memory.limit.bytes", limit);
+  }
+
+  private static void addArcs(Replication replication, MetricsSnapshot metrics) {
+    List<UnavailableArc> unserved = replication.unavailableArcs();
+    Duration longest =
+        unserved.stream()
+            .map(UnavailableArc::duration)
+            .max(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    long degraded = 0;
+    long lag = 0;
+    for (ArcStatus arc : replication.records().arcs()) {
+      for (ArcStatus.Lag each : arc.lags()) {
+        lag = Math.max(lag, each.entries());
+      }
+      boolean isLedHere = !arc.lags().isEmpty() || arc.members().size() == 1;
+      degraded += isLedHere && arc.health().state() == ArcHealth.State.DEGRADED ? 1 : 0;
+    }
+    metrics
+        .gauge("replication.unserved", unserved.size())
+        .gauge("replication.unserved.longest.seconds", longest.toMillis() / 1e3)
+        .gauge("replication.degraded", (double) degraded)
+        .gauge("replication.lag.entries", (double) lag);
   }
 }

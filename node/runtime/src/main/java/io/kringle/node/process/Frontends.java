@@ -1,17 +1,22 @@
 package io.kringle.node.process;
 
 import io.kringle.Kringle;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Endpoint;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.HttpSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Starts the front ends that are on the class path. */
-public final class Frontends {
+final class Frontends {
   private Frontends() {}
 
   /**
@@ -20,7 +25,12 @@ public final class Frontends {
    * @return the servers, by the names of their front ends
    * @throws io.kringle.KringleException if a front end cannot start; the others are stopped
    */
-  public static Map<String, Frontend.Server> start(FrontendContext context) {
+  static Map<String, Frontend.Server> start(Kringle node, NodeConfig config) {
+    List<Record> settings = new ArrayList<>(config.frontends());
+    settings.add(config.gateway());
+    FrontendContext context =
+        new FrontendContext(
+            node, config.data(), config.http().map(at -> httpSettings(config, at)), settings);
     Map<String, Frontend.Server> servers = new HashMap<>();
     try {
       for (Frontend frontend : ServiceLoader.load(Frontend.class, Kringle.class.getClassLoader())) {
@@ -42,5 +52,18 @@ public final class Frontends {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       throw ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
     }
+  }
+
+  private static HttpSettings httpSettings(NodeConfig config, Endpoint at) {
+    List<String> names = new ArrayList<>();
+    names.add(at.host());
+    config.advertise().map(Endpoint::host).ifPresent(names::add);
+    return new HttpSettings(
+        at.host(),
+        at.port(),
+        names,
+        config.requestLimits().maxValueBytes(),
+        config.requestLimits().timeout(),
+        config.gateway());
   }
 }

@@ -43,11 +43,16 @@ final class HandlerThreads {
         IDLE_SECONDS,
         TimeUnit.SECONDS,
         new SynchronousQueue<>(),
-        task -> {
-          Thread thread = new Thread(task, "kringle-handler");
-          thread.setDaemon(true);
-          return thread;
-        });
+        daemons("kringle-handler"));
+  }
+
+  /** Returns a factory of platform threads that do not keep the JVM alive. */
+  static ThreadFactory daemons(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
   }
 
   private static Optional<ThreadFactory> virtual() {

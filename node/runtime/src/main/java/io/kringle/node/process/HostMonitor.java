@@ -1,33 +1,71 @@
 package io.kringle.node.process;
 
-import io.kringle.node.HostStatus;
+import io.kringle.Health;
+import io.kringle.NodeInfo;
 import io.kringle.node.NodeStack;
 import io.kringle.node.files.NodeSecurity;
+import io.kringle.node.health.HealthCheck;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.storage.rocks.RocksStorage;
+import io.kringle.transport.tcp.TcpStats;
+import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Reports the storage, credentials and event loop of a process in its node's status and metrics.
+ * Reports the storage, sockets, credentials and event loop of a process in its node's status and
+ * metrics.
  */
 record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtime) {
+
   void attach(NodeStack stack) {
-    stack.setHost(this::status);
+    stack.setHost(this::vitals);
     if (storage instanceof RocksStorage onDisk) {
-      stack.addMetricsSource(metrics -> metrics.counter("storage.syncs", onDisk.syncs()));
       onDisk.onSync(runtime.syncTimer());
     }
   }
 
-  private HostStatus status() {
-    return new HostStatus(
-        Stream.concat(runtime.watch().warning().stream(), security.warnings().stream()).toList(),
+  private NodeInfo.Vitals vitals(Health health) {
+    List<String> warnings =
+        Stream.concat(runtime.watch().warning().stream(), security.warnings().stream()).toList();
+    return new NodeInfo.Vitals(
+        HealthCheck.warned(health, warnings),
         storage.storedBytes(),
-        storage.space() instanceof StorageSpace.Disk disk
-            ? OptionalLong.of(disk.freeBytes())
-            : OptionalLong.empty(),
+        freeDiskBytes(),
         security.certificateExpiry());
+  }
+
+  private OptionalLong freeDiskBytes() {
+    return storage.space() instanceof StorageSpace.Disk disk
+        ? OptionalLong.of(disk.freeBytes())
+        : OptionalLong.empty();
+  }
+
+  void measure(TcpStats stats, MetricsSnapshot metrics) {
+    storage.storedBytes().ifPresent(bytes -> metrics.gauge("storage.stored.bytes", (double) bytes));
+    freeDiskBytes().ifPresent(bytes -> metrics.gauge("storage.disk.free.bytes", (double) bytes));
+    security
+        .certificateExpiry()
+        .map(Instant::getEpochSecond)
+        .ifPresent(time -> metrics.gauge("certificate.expiry.timestamp.seconds", (double) time));
+    if (storage instanceof RocksStorage onDisk) {
+      metrics.counter("storage.syncs", onDisk.syncs());
+    }
+
+    metrics
+        .gauge("transport.connections", stats.connections())
+        .gauge("transport.queued.bytes", (double) stats.queuedBytes())
+        .counter("transport.frames.in", stats.framesIn())
+        .counter("transport.frames.out", stats.framesOut())
+        .counter("transport.received.bytes", stats.bytesIn())
+        .counter("transport.sent.bytes", stats.bytesOut())
+        .counter("transport.dropped.full", stats.droppedFull())
+        .counter("transport.dropped.too.large", stats.droppedTooLarge())
+        .counter("transport.malformed", stats.malformed())
+        .counter("transport.dial.backs", stats.dialBacks())
+        .counter("transport.refused.handshakes", stats.refusedHandshakes());
   }
 }

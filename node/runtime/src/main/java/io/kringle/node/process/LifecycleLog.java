@@ -39,18 +39,16 @@ final class LifecycleLog {
   }
 
   void ended(Optional<KringleException> failure) {
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-    id.map(
-            node ->
-                Event.of(failure.isPresent() ? "node-failed" : "node-stopped")
-                    .with("node", node)
-                    .with("uptime", seconds + "s"))
-        .map(
-            event ->
-                failure
-                    .map(cause -> event.with("reason", String.valueOf(cause.getMessage())))
-                    .orElse(event))
-        .map(EventLine::of)
-        .ifPresent(EventLog.TO_SLF4J);
+    if (id.isPresent()) {
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+      Event event =
+          Event.of(failure.isPresent() ? "node-failed" : "node-stopped")
+              .with("node", id.get())
+              .with("uptime", seconds + "s");
+      if (failure.isPresent()) {
+        event = event.with("reason", String.valueOf(failure.get().getMessage()));
+      }
+      EventLog.TO_SLF4J.accept(EventLine.of(event));
+    }
   }
 }

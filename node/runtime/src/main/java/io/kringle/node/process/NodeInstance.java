@@ -24,31 +24,8 @@ interface NodeInstance {
    */
   CompletionStage<Id> enter();
 
-  /** Completes when the node has abandoned its provisional ring for that of a seed. */
-  CompletionStage<Void> ringAbandoned();
-
-  /** Completes, with the reason, when another ring has taken the place of this client's ring. */
-  CompletionStage<String> ringReplaced();
-
-  /** Completes, with the reason, when the node must restart as a new member without records. */
-  CompletionStage<String> outdated();
-
-  /**
-   * Moves the records aside, so that the next instance is a new member. Only after {@link #close}.
-   */
-  void becomeNewMember(String reason);
-
-  /** Moves damaged records aside if other nodes have them all, and returns whether it did. */
-  boolean giveUpDamaged(String reason);
-
-  /** Forgets the ring and its peers. Only after {@link #close}. */
-  void forgetRing();
-
-  /**
-   * Records that the node has left its ring permanently, so the next instance is a new member. Only
-   * after {@link #close}.
-   */
-  void leftForGood();
+  /** Completes when the instance asks for its own end. */
+  CompletionStage<Ending> ending();
 
   /**
    * Closes the actor, then the sockets, then the files. Blocks; must not be called on the event
@@ -56,7 +33,20 @@ interface NodeInstance {
    */
   void close();
 
-  @FunctionalInterface
+  /** The request of an instance to be closed; {@code reason} is for the operator. */
+  record Ending(Cause cause, String reason) {}
+
+  /** The causes of an {@link Ending}. */
+  enum Cause {
+    /** The node has abandoned its provisional ring for that of a seed. */
+    RING_ABANDONED,
+    /** Another ring has taken the place of this client's ring. */
+    RING_REPLACED,
+    /** The node must restart as a new member without records. */
+    OUTDATED
+  }
+
+  /** Starts instances, and changes what they inherit. Called only while no instance is open. */
   interface Factory {
     /**
      * Starts an instance. Blocks; must not be called on the node's event loop.
@@ -70,8 +60,20 @@ interface NodeInstance {
      * Prepares another id or role for a node that could not join because the ring has assigned it
      * an id, cannot dial it, or has been replaced. Returns whether the start should be repeated.
      */
-    default boolean fallBack(KringleException failure) {
-      return false;
-    }
+    boolean fallBack(KringleException failure);
+
+    /** Moves the records aside, so that the next instance is a new member. */
+    void becomeNewMember(String reason);
+
+    /** Moves damaged records aside if other nodes have them all, and returns whether it did. */
+    boolean giveUpDamaged(String reason);
+
+    /** Forgets the ring and its peers. */
+    void forgetRing();
+
+    /**
+     * Records that the node has left its ring permanently, so the next instance is a new member.
+     */
+    void leftForGood();
   }
 }

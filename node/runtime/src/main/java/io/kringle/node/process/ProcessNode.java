@@ -14,24 +14,24 @@ import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
+import io.kringle.node.files.StorageOpener;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Step;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
+import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.tcp.RingIdSource;
 import io.kringle.transport.tcp.TcpConfig;
 import io.kringle.transport.tcp.TcpIdentity;
 import io.kringle.transport.tcp.TcpTransport;
-import io.kringle.transport.tcp.TransportConfig;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +44,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,13 +74,11 @@ final class ProcessNode implements NodeInstance {
   private final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
-  private final StorageOpener opener;
   private final ArcStorage storage;
   private final InboundBatch inbound;
   private final TcpTransport transport;
-  private final CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
-  private final CompletableFuture<String> outdated = new CompletableFuture<>();
-  private final CompletableFuture<String> ringReplaced = new CompletableFuture<>();
+  private final HostMonitor host;
+  private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private final List<ScheduledFuture<?>> periodicTasks;
   private @Nullable NodeStack stack;
   private @Nullable ProvisionalRing choice;
@@ -115,7 +114,6 @@ final class ProcessNode implements NodeInstance {
     this.data = data;
     this.disk = disk;
     this.broken = broken;
-    config.advertise().ifPresent(ProcessNode::requireKnownHost);
     this.memory = memory;
     boolean keepsRecords =
         config.persistsRecords() || data.filter(DataDirectory::holdsRecords).isPresent();
@@ -124,8 +122,8 @@ final class ProcessNode implements NodeInstance {
     peersFile = data.map(directory -> new PeersFile(directory.peers()));
     remembered = memory.peers();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
-    opener = new StorageOpener(config, codec, remembered);
-    storage = opener.open(data, this::inStep);
+    storage = new StorageOpener(config, codec, remembered).open(data, this::inStep);
+    host = new HostMonitor(storage, security, runtime);
     inbound = new InboundBatch(node, runtime.watch());
     transport =
         bind(
@@ -153,26 +151,6 @@ final class ProcessNode implements NodeInstance {
     }
   }
 
-  private TcpConfig tcp(Endpoint listen) {
-    TransportConfig settings = config.transport();
-    return new TcpConfig(
-        listen, settings.limits(Runtime.getRuntime().maxMemory()), TcpConfig.Timeouts.DEFAULT);
-  }
-
-  /** Rejects an advertised name that does not resolve here, as it probably resolves nowhere. */
-  private static void requireKnownHost(Endpoint advertised) {
-    try {
-      InetAddress.getByName(advertised.host());
-    } catch (UnknownHostException unknown) {
-      throw ApiFailures.cannotStart(
-          "cannot resolve the host of kringle.advertise, "
-              + advertised
-              + ": "
-              + unknown.getMessage(),
-          unknown);
-    }
-  }
-
   /**
    * Opens the socket and starts the actor in one turn of the event loop, so that the actor exists
    * before the first message.
@@ -181,12 +159,16 @@ final class ProcessNode implements NodeInstance {
     CompletionStage<TcpTransport> bound =
         TcpTransport.bind(
             runtime.loop(),
-            tcp(listen),
+            new TcpConfig(
+                listen,
+                config.transport().limits(Runtime.getRuntime().maxMemory()),
+                TcpConfig.Timeouts.DEFAULT),
             identity,
             new RingIdSource() {
               @Override
               public Optional<Id> ringId() {
-                return ringIdNow();
+                NodeStack present = stack;
+                return present == null ? entry.resumed() : present.ringId().or(entry::resumed);
               }
 
               @Override
@@ -215,46 +197,36 @@ final class ProcessNode implements NodeInstance {
 
   private TcpTransport spawn(TcpTransport bound) {
     runtime.sideConnections().attach(bound);
+    RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     node.complete(
         runtime.spawn(
             NodeActor.create(
-                self ->
-                    new ActorWorld(
-                        self,
-                        runtime.loop(),
-                        new SplittableRandom(new SecureRandom().nextLong()),
-                        bound),
-                world -> {
-                  NodeStack made =
-                      new NodeStack(
-                          world, codec, bound.self(), layers(bound.self()), storage, remembered);
-                  made.addMetricsSource(metrics -> TransportMetrics.add(bound.stats(), metrics));
-                  new HostMonitor(storage, security, runtime).attach(made);
-                  ProvisionalRing choosing =
-                      new ProvisionalRing(made, config, memory, this::retire);
-                  made.ring().listen(choosing);
-                  made.ring().listen(new PeerRecorder(bound));
-                  choice = choosing;
-                  made.onOutdated(outdated::complete);
-                  bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
-                  bound.pin(made::pinnedPeers);
-                  stack = made;
-                  return made;
-                },
+                self -> new ActorWorld(self, runtime.loop(), random, bound),
+                world -> assemble(world, bound),
                 runtime.watch(),
                 () -> retired,
                 broken)));
     return bound;
   }
 
-  private Optional<Id> ringIdNow() {
-    NodeStack present = stack;
-    return present == null ? entry.resumed() : present.ringId().or(entry::resumed);
+  private NodeStack assemble(World world, TcpTransport bound) {
+    NodeStack made =
+        new NodeStack(world, codec, bound.self(), layers(bound.self()), storage, remembered);
+    host.attach(made);
+    ProvisionalRing choosing = new ProvisionalRing(made, config, memory, this::retire);
+    made.ring().listen(choosing);
+    made.ring().listen(new PeerRecorder(bound));
+    choice = choosing;
+    made.replication().onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
+    bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
+    bound.pin(made::pinnedPeers);
+    stack = made;
+    return made;
   }
 
   private void retire() {
     retired = true;
-    ringAbandoned.complete(null);
+    ending.complete(new Ending(Cause.RING_ABANDONED, ""));
   }
 
   private void inStep(Runnable task) {
@@ -311,11 +283,8 @@ final class ProcessNode implements NodeInstance {
   private StackConfig layers(Peer self) {
     StackConfig layers = StackConfig.of(config).withDefence(security.defence(self));
     boolean isWhereItWas = endpointBefore.filter(self.endpoint()::equals).isPresent();
-    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(NO_PEER_SEARCH) : layers;
-  }
-
-  private boolean knowsNoOther() {
-    return config.seeds().isEmpty() && remembered.snapshot().isEmpty();
+    boolean knowsNoOther = config.seeds().isEmpty() && remembered.snapshot().isEmpty();
+    return isWhereItWas && knowsNoOther ? layers.withResumeAlone(NO_PEER_SEARCH) : layers;
   }
 
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
@@ -344,10 +313,6 @@ final class ProcessNode implements NodeInstance {
    */
   private void entered(CompletableFuture<Id> answer, Result<Id> result) {
     savePeers();
-    complete(answer, result);
-  }
-
-  private static void complete(CompletableFuture<Id> answer, Result<Id> result) {
     if (result instanceof Result.Ok<Id> ok) {
       answer.complete(ok.value());
     } else if (result instanceof Result.Failed<Id> failed) {
@@ -358,50 +323,17 @@ final class ProcessNode implements NodeInstance {
   }
 
   @Override
-  public CompletionStage<Void> ringAbandoned() {
-    return ringAbandoned;
+  public CompletionStage<Ending> ending() {
+    return ending;
   }
 
-  @Override
-  public CompletableFuture<String> ringReplaced() {
-    return ringReplaced;
+  boolean isRingReplaced() {
+    return ending.isDone() && ending.join().cause() == Cause.RING_REPLACED;
   }
 
-  @Override
-  public CompletionStage<String> outdated() {
-    return outdated;
-  }
-
-  @Override
-  public void becomeNewMember(String reason) {
-    data.ifPresent(directory -> directory.becomeNewMember(reason, new SecureRandom()));
-  }
-
-  @Override
-  public boolean giveUpDamaged(String reason) {
-    boolean isReplaceable =
-        config.persistsRecords() && data.filter(this::isKeptByOthers).isPresent();
-    if (isReplaceable) {
-      becomeNewMember(reason);
-    }
-    return isReplaceable;
-  }
-
-  private boolean isKeptByOthers(DataDirectory directory) {
-    return opener.damaged(directory).areKeptByOthers();
-  }
-
-  @Override
-  public void forgetRing() {
-    memory.forget();
-    data.ifPresent(DataDirectory::leftRing);
-    peersFile.ifPresent(file -> disk.execute(() -> file.save(List.of())));
-  }
-
-  @Override
-  public void leftForGood() {
-    data.ifPresent(
-        directory -> directory.leftForGood(new SecureRandom().nextLong(), !self().isClient()));
+  /** Called in a step. */
+  void measure(MetricsSnapshot metrics) {
+    host.measure(transport.stats(), metrics);
   }
 
   /**
@@ -421,7 +353,7 @@ final class ProcessNode implements NodeInstance {
 
     @Override
     public void ringReplaced(String reason) {
-      ringReplaced.complete(reason);
+      ending.complete(new Ending(Cause.RING_REPLACED, reason));
     }
 
     /** Ends this instance. Later instances detect the same duplicate when they join. */

@@ -1,6 +1,8 @@
 package io.kringle.node.process;
 
 import io.kringle.KringleException;
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.DataDirectory;
@@ -8,6 +10,8 @@ import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
+import io.kringle.node.files.StorageOpener;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import java.security.SecureRandom;
@@ -39,15 +43,11 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private volatile @Nullable NodeSecurity security;
 
   private final ExecutorService disk =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "kringle-disk");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(HandlerThreads.daemons("kringle-disk"));
+
   private Endpoint listen;
   private boolean hadRecords;
-  private @Nullable ProcessNode last;
+  private volatile @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
   private RingMemory memory = RingMemory.blank();
@@ -150,25 +150,67 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     if (assignment.isPending()) {
       return true;
     }
-    if (last != null && last.ringReplaced().isDone() && memory.ring().isPresent()) {
+    ProcessNode failed = last;
+    if (failed == null) {
+      return false;
+    }
+    if (failed.isRingReplaced() && memory.ring().isPresent()) {
       // A client that has not started yet holds nothing of its earlier ring.
-      last.forgetRing();
+      forgetRing();
       return true;
     }
     boolean wasRefused =
         failure.getCause() instanceof KringleException cause
             && cause.kind() == KringleException.Kind.REFUSED;
-    if (!wasRefused || last == null || last.cutOff().filter(reachability::fallBack).isEmpty()) {
+    if (!wasRefused || failed.cutOff().filter(reachability::fallBack).isEmpty()) {
       return false;
     }
-    if (reachability.isClient() && directory != null) {
+    if (reachability.config().client() && directory != null) {
       if (hadRecords) {
         directory.becomeNewMember("the node has never joined, and cannot be dialled", random);
       }
       // The failed instance has created an empty store.
-      last.forgetRing();
+      forgetRing();
     }
     return true;
+  }
+
+  @Override
+  public void becomeNewMember(String reason) {
+    data().ifPresent(kept -> kept.becomeNewMember(reason, random));
+  }
+
+  @Override
+  public boolean giveUpDamaged(String reason) {
+    NodeConfig role = reachability.config();
+    StorageOpener storage = new StorageOpener(role, new KryoCodec(Schemas.all()), memory.peers());
+    boolean isReplaceable =
+        role.persistsRecords() && data().filter(storage::isKeptByOthers).isPresent();
+    if (isReplaceable) {
+      becomeNewMember(reason);
+    }
+    return isReplaceable;
+  }
+
+  @Override
+  public void forgetRing() {
+    memory.forget();
+    data().ifPresent(DataDirectory::leftRing);
+    data().ifPresent(kept -> disk.execute(() -> new PeersFile(kept.peers()).save(List.of())));
+  }
+
+  @Override
+  public void leftForGood() {
+    data().ifPresent(kept -> kept.leftForGood(random.nextLong(), !reachability.config().client()));
+  }
+
+  private Optional<DataDirectory> data() {
+    return Optional.ofNullable(directory);
+  }
+
+  /** Adds the metrics of the current instance, in one of its steps. */
+  void measure(MetricsSnapshot metrics) {
+    Optional.ofNullable(last).ifPresent(instance -> instance.measure(metrics));
   }
 
   /** Starts a client at the port of its last run, where its peers look for it, if that is free. */
@@ -203,14 +245,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   /** Closes the data directory, after the last instance. */
   CompletionStage<Void> close() {
     CompletionStage<Void> closed =
-        CompletableFuture.runAsync(
-            () -> {
-              DataDirectory present = directory;
-              if (present != null) {
-                present.close();
-              }
-            },
-            disk);
+        CompletableFuture.runAsync(() -> data().ifPresent(DataDirectory::close), disk);
     disk.shutdown();
     return closed;
   }

@@ -7,21 +7,18 @@ import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.Registration;
 import io.kringle.node.HandlerFailureLog;
-import io.kringle.node.health.HealthCheck;
 import io.kringle.node.InlineHandlers;
 import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.health.HealthCheck;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.ring.Endpoint;
 import io.kringle.spi.Frontend;
-import io.kringle.spi.FrontendContext;
-import io.kringle.spi.HttpSettings;
 import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -34,8 +31,6 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -199,6 +194,7 @@ final class ProcessPlatform implements Platform {
   public void measure(MetricsSnapshot metrics) {
     metrics.gauge("handlers.running", pool.running()).gauge("handlers.waiting", pool.waiting());
     runtime.watch().measure(metrics);
+    instances.measure(metrics);
   }
 
   @Override
@@ -236,8 +232,8 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
-  public Optional<Relocation> relocation() {
-    return Optional.of(new ProcessRelocation(config, instances));
+  public Relocation relocation() {
+    return new ProcessRelocation(config, instances);
   }
 
   @Override
@@ -247,23 +243,7 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public Map<String, Frontend.Server> startFrontends(Kringle node) {
-    List<Record> settings = new ArrayList<>(config.frontends());
-    settings.add(config.gateway());
-    return Frontends.start(
-        new FrontendContext(node, config.data(), config.http().map(this::httpSettings), settings));
-  }
-
-  private HttpSettings httpSettings(Endpoint at) {
-    List<String> names = new ArrayList<>();
-    names.add(at.host());
-    config.advertise().map(Endpoint::host).ifPresent(names::add);
-    return new HttpSettings(
-        at.host(),
-        at.port(),
-        names,
-        config.requestLimits().maxValueBytes(),
-        config.requestLimits().timeout(),
-        config.gateway());
+    return Frontends.start(node, config);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.RingListener;
+import io.kringle.ring.membership.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class ProvisionalRing implements RingListener {
         && node.ring().leafSet().isWholeRing()
         && node.ring().leafSet().peers().size() < config.replicas()
         && (!node.ring().leafSet().peers().isEmpty() || isOnlyMember())
-        && node.holdsNoData();
+        && node.replication().isEmpty();
   }
 
   private boolean isOnlyMember() {
@@ -75,7 +76,7 @@ final class ProvisionalRing implements RingListener {
 
   @Override
   public void claimed(Endpoint member, String reason) {
-    if (!isAbandoning && isOnlyMember() && node.holdsNoData()) {
+    if (!isAbandoning && isOnlyMember() && node.replication().isEmpty()) {
       LOG.info("the ring of {} expects a member at this address, so this node joins it", member);
       abandon(
           () -> {
@@ -85,9 +86,19 @@ final class ProvisionalRing implements RingListener {
     }
   }
 
+  /** Hands over the leaderships and leaves the ring, unless the node turns out to hold data. */
   private void abandon(Runnable done) {
     isAbandoning = true;
-    node.abandonRing(done, () -> isAbandoning = false);
+    node.replication()
+        .handOver(
+            () -> {
+              if (node.replication().isEmpty()) {
+                ((Membership) node.ring()).leave(() -> {});
+                done.run();
+              } else {
+                isAbandoning = false;
+              }
+            });
   }
 
   @Override

@@ -3,9 +3,12 @@ package io.kringle.node.process;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.UnreachableFile;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +25,11 @@ final class Reachability {
   private final Endpoint address;
   private final Optional<UnreachableFile> file;
   private volatile Optional<String> unreachable = Optional.empty();
+  private volatile Optional<String> warning = Optional.empty();
+
+  /** The settings of the next instance, which are those of a client after a fallback to one. */
+  private volatile NodeConfig role;
+
   private boolean hasReplicas;
 
   /**
@@ -33,6 +41,7 @@ final class Reachability {
 
   Reachability(NodeConfig config) {
     this.config = config;
+    role = config;
     policy = config.layers().nat().whenUnreachable();
     address = config.advertise().orElse(config.listen());
     file = config.data().map(UnreachableFile::new);
@@ -67,26 +76,28 @@ final class Reachability {
 
   private void become(String reason) {
     unreachable = Optional.of(reason);
-    if (isClient()) {
-      warning().ifPresent(LOG::warn);
-    } else {
+    if (policy.equals("member")) {
       LOG.info("this member is reached through relays, because the others {}", reason);
+      return;
     }
-  }
-
-  /** Whether the node has fallen back to a client. */
-  boolean isClient() {
-    return unreachable.isPresent() && !policy.equals("member");
+    role = config.asClient();
+    String remedy = file.map(note -> "delete " + note.path() + " and restart").orElse("restart");
+    warning =
+        Optional.of(
+            "this node runs as a client and stores nothing, because the members %s; if that is intended, set kringle.client (--client); otherwise correct kringle.advertise or the firewall, then %s"
+                .formatted(reason, remedy));
+    warning.ifPresent(LOG::warn);
   }
 
   /** Returns the settings of the next instance. */
   NodeConfig config() {
-    return isClient() ? config.asClient() : config;
+    return role;
   }
 
   /** Returns what the next instance advertises; empty for its listening address. */
   Optional<Endpoint> advertised(Id id) {
-    if (config.client() || isClient()) {
+    config.advertise().ifPresent(Reachability::requireKnownHost);
+    if (role.client()) {
       return Optional.of(Endpoint.ofClient(id));
     }
     return unreachable.map(any -> Endpoint.ofUnreachableMember(id)).or(config::advertise);
@@ -94,12 +105,20 @@ final class Reachability {
 
   /** Returns the warning for the node's health. Thread-safe. */
   Optional<String> warning() {
-    String remedy = file.map(note -> "delete " + note.path() + " and restart").orElse("restart");
-    return unreachable
-        .filter(any -> isClient())
-        .map(
-            reason ->
-                "this node runs as a client and stores nothing, because the members %s; if that is intended, set kringle.client (--client); otherwise correct kringle.advertise or the firewall, then %s"
-                    .formatted(reason, remedy));
+    return warning;
+  }
+
+  /** Rejects an advertised name that does not resolve here, as it probably resolves nowhere. */
+  private static void requireKnownHost(Endpoint advertised) {
+    try {
+      InetAddress.getByName(advertised.host());
+    } catch (UnknownHostException unknown) {
+      throw ApiFailures.cannotStart(
+          "cannot resolve the host of kringle.advertise, "
+              + advertised
+              + ": "
+              + unknown.getMessage(),
+          unknown);
+    }
   }
 }

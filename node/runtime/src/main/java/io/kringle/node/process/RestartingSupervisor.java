@@ -53,12 +53,8 @@ final class RestartingSupervisor implements Supervisor {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> startCancelled = new CompletableFuture<>();
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread own = new Thread(task, "kringle-supervisor");
-            own.setDaemon(true);
-            return own;
-          });
+      Executors.newSingleThreadExecutor(HandlerThreads.daemons("kringle-supervisor"));
+
   private volatile @Nullable NodeInstance current;
   private boolean stopping;
 
@@ -111,7 +107,9 @@ final class RestartingSupervisor implements Supervisor {
       return Result.ok(OnStop.KEEP_PLACE);
     }
     CompletableFuture<Result<OnStop>> prepared = new CompletableFuture<>();
-    present.mailbox().tell(stack -> stack.prepareStop(config.stopMode(), prepared::complete));
+    present
+        .mailbox()
+        .tell(stack -> stack.lifecycle().prepareStop(config.stopMode(), prepared::complete));
     Result<OnStop> late =
         Result.failed(
             Failure.Kind.TIMEOUT,
@@ -170,7 +168,7 @@ final class RestartingSupervisor implements Supervisor {
     try {
       begun.accept(instance.mailbox());
       calls.connect(instance.mailbox());
-      instance.enter().whenComplete((ringId, failure) -> finish(joined, ringId, failure));
+      instance.enter().thenApply(joined::complete).exceptionally(joined::completeExceptionally);
       var unusedCancel =
           startCancelled.thenRun(
               () ->
@@ -180,28 +178,16 @@ final class RestartingSupervisor implements Supervisor {
                           "the caller stopped waiting for the start")));
       Duration timeout = config.startTimeout().plus(GRACE);
       await(joined, timeout, "joining the ring took longer than " + timeout.toSeconds() + " s");
-      var unusedChange =
-          instance.ringAbandoned().thenRun(() -> onOwnThread(() -> changeRing(instance)));
-      var unusedRenewal =
-          instance.outdated().thenAccept(why -> onOwnThread(() -> becomeNewMember(instance, why)));
       var unusedEnd =
-          instance.ringReplaced().thenAccept(why -> onOwnThread(() -> endReplaced(instance, why)));
+          instance.ending().thenAccept(ending -> onOwnThread(() -> end(instance, ending)));
       return instance;
     } catch (KringleException failed) {
       current = null;
       instance.close();
-      if (damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(instance, failed)) {
+      if (damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(failed)) {
         return startInstance();
       }
       throw failed;
-    }
-  }
-
-  private static void finish(CompletableFuture<Id> joined, Id ringId, @Nullable Throwable failure) {
-    if (failure == null) {
-      joined.complete(ringId);
-    } else {
-      joined.completeExceptionally(failure);
     }
   }
 
@@ -234,8 +220,7 @@ final class RestartingSupervisor implements Supervisor {
     onOwnThread(
         () -> {
           if (!stopping && old == current) {
-            calls.disconnect();
-            old.close();
+            closeForRestart(old);
             between.run();
             restart();
           }
@@ -244,64 +229,58 @@ final class RestartingSupervisor implements Supervisor {
     return joined;
   }
 
-  /** Restarts in the seeds' ring, because the node has abandoned its own. */
-  private void changeRing(NodeInstance old) {
+  private void end(NodeInstance old, NodeInstance.Ending ending) {
     if (stopping || old != current) {
       return;
     }
+    switch (ending.cause()) {
+      case RING_ABANDONED -> {
+        closeForRestart(old);
+        enterAnotherRing();
+      }
+      case OUTDATED -> {
+        // The other members of the groups have the records.
+        closeForRestart(old);
+        factory.becomeNewMember(ending.reason());
+        restart();
+      }
+      case RING_REPLACED -> {
+        // A client does not join the new ring by itself, because the versions, offsets and tokens
+        // that its application holds mean nothing there.
+        calls.close();
+        old.close();
+        factory.forgetRing();
+        giveUp(new KringleException(KringleException.Kind.CLOSED, ending.reason()));
+      }
+    }
+  }
+
+  private void closeForRestart(NodeInstance old) {
     calls.disconnect();
     old.close();
-    enterAnotherRing(old);
   }
 
   /** Retries on failure, because the target ring may itself have been abandoned for a third. */
-  private void enterAnotherRing(NodeInstance old) {
-    old.forgetRing();
+  private void enterAnotherRing() {
+    factory.forgetRing();
     try {
       startInstance();
       restarted.run();
     } catch (KringleException failed) {
       if (mayStartAgain()) {
         LOG.warn("could not join another ring, retrying: {}", failed.getMessage());
-        enterAnotherRing(old);
+        enterAnotherRing();
       } else {
         giveUp(failed);
       }
     }
   }
 
-  /**
-   * Ends a client. It does not join the new ring by itself, because the versions, offsets and
-   * tokens that its application holds mean nothing there.
-   */
-  private void endReplaced(NodeInstance old, String reason) {
-    if (stopping || old != current) {
-      return;
-    }
-    calls.close();
-    old.close();
-    old.forgetRing();
-    giveUp(new KringleException(KringleException.Kind.CLOSED, reason));
-  }
-
-  /** Restarts without records; the other members of the groups have them. */
-  private void becomeNewMember(NodeInstance old, String reason) {
-    if (stopping || old != current) {
-      return;
-    }
-    calls.disconnect();
-    old.close();
-    old.becomeNewMember(reason);
-    restart();
-  }
-
   private void restartAfter(Throwable thrown) {
     if (stopping) {
       return;
     }
-    calls.disconnect();
-    NodeInstance old = instance();
-    old.close();
+    closeForRestart(instance());
     if (!mayStartAgain()) {
       giveUp(
           new KringleException(
@@ -310,7 +289,7 @@ final class RestartingSupervisor implements Supervisor {
               thrown));
       return;
     }
-    var unusedIsNewMember = giveUpDamaged(old, thrown);
+    var unusedIsNewMember = giveUpDamaged(thrown);
     LOG.warn("restarting the node (restart {} of at most {})", restarts.size(), config.restarts());
     restart();
   }
@@ -327,8 +306,8 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   /** Returns whether the node starts as a new member next, because its records are damaged. */
-  private static boolean giveUpDamaged(NodeInstance closed, Throwable thrown) {
-    return damage(thrown).filter(closed::giveUpDamaged).isPresent();
+  private boolean giveUpDamaged(Throwable thrown) {
+    return damage(thrown).filter(factory::giveUpDamaged).isPresent();
   }
 
   /** Describes the damage, if damaged records caused the failure. */
@@ -362,7 +341,7 @@ final class RestartingSupervisor implements Supervisor {
     NodeInstance present = current;
     if (present != null) {
       CompletableFuture<Boolean> left = new CompletableFuture<>();
-      present.mailbox().tell(stack -> stack.stop(() -> left.complete(true)));
+      present.mailbox().tell(stack -> stack.lifecycle().stop(() -> left.complete(true)));
       try {
         Duration timeout = config.departureTimeout();
         await(left, timeout, "leaving the ring took longer than " + DurationText.of(timeout));
@@ -381,9 +360,8 @@ final class RestartingSupervisor implements Supervisor {
     }
     stopping = true;
     calls.close();
-    NodeInstance present = instance();
-    present.close();
-    present.leftForGood();
+    instance().close();
+    factory.leftForGood();
     ended.complete(null);
   }
 
@@ -396,10 +374,7 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   private static KringleException explain(CompletionException failed, String late) {
-    Throwable cause = failed.getCause();
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = ApiFailures.cause(failed);
     if (cause instanceof KringleException known) {
       return known;
     }

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -38,16 +39,16 @@ final class RestartingSupervisorTest {
           new OperationTimers(new SimpleMeterRegistry()));
   private CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private Runnable closing = () -> {};
+  private Runnable forgetting = () -> {};
 
   /** Takes every step at once. */
   private final class Instance implements NodeInstance {
     private final CompletionStage<Id> entered;
-    private final Runnable forgets;
+
     private final CompletableFuture<Void> givenUp = ringAbandoned;
 
-    Instance(CompletionStage<Id> entered, Runnable forgets) {
+    Instance(CompletionStage<Id> entered) {
       this.entered = entered;
-      this.forgets = forgets;
     }
 
     @Override
@@ -66,18 +67,31 @@ final class RestartingSupervisorTest {
     }
 
     @Override
-    public CompletionStage<Void> ringAbandoned() {
-      return givenUp;
+    public CompletionStage<Ending> ending() {
+      return givenUp.thenApply(any -> new Ending(Cause.RING_ABANDONED, ""));
     }
 
     @Override
-    public CompletionStage<String> ringReplaced() {
-      return new CompletableFuture<>();
+    public void close() {
+      closing.run();
+    }
+  }
+
+  private final class Instances implements NodeInstance.Factory {
+    private final Supplier<Instance> next;
+
+    Instances(Supplier<Instance> next) {
+      this.next = next;
     }
 
     @Override
-    public CompletionStage<String> outdated() {
-      return new CompletableFuture<>();
+    public NodeInstance begin(Consumer<Throwable> broken) {
+      return next.get();
+    }
+
+    @Override
+    public boolean fallBack(KringleException failure) {
+      return false;
     }
 
     @Override
@@ -92,24 +106,19 @@ final class RestartingSupervisorTest {
 
     @Override
     public void forgetRing() {
-      forgets.run();
+      forgetting.run();
     }
 
     @Override
     public void leftForGood() {
       throw new AssertionError("not asked for");
     }
-
-    @Override
-    public void close() {
-      closing.run();
-    }
   }
 
   private RestartingSupervisor supervisor(Supplier<Instance> instances, Runnable restarted) {
     return new RestartingSupervisor(
         new NodeBuilder().read().config(),
-        broken -> instances.get(),
+        new Instances(instances),
         calls,
         mailbox -> {},
         restarted);
@@ -127,7 +136,7 @@ final class RestartingSupervisorTest {
                 entered));
     CompletableFuture<Void> restarted = new CompletableFuture<>();
     RestartingSupervisor supervisor =
-        supervisor(() -> new Instance(rings.remove(), () -> {}), () -> restarted.complete(null));
+        supervisor(() -> new Instance(rings.remove()), () -> restarted.complete(null));
     Await.join(supervisor.start());
 
     CompletableFuture<Void> first = ringAbandoned;
@@ -141,15 +150,12 @@ final class RestartingSupervisorTest {
 
   @Test
   void nodeThatCannotRestartStopsAndFailsItsCalls() {
+    forgetting =
+        () -> {
+          throw ApiFailures.cannotStart("no space left on the device");
+        };
     RestartingSupervisor supervisor =
-        supervisor(
-            () ->
-                new Instance(
-                    CompletableFuture.completedFuture(RING),
-                    () -> {
-                      throw ApiFailures.cannotStart("no space left on the device");
-                    }),
-            () -> {});
+        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING)), () -> {});
     Await.join(supervisor.start());
     CompletionStage<String> asked = calls.ask((stack, done) -> {});
 
@@ -164,7 +170,7 @@ final class RestartingSupervisorTest {
   @Test
   void nodeThatLeftStopsEvenIfClosingFilesFails() {
     RestartingSupervisor supervisor =
-        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING), () -> {}), () -> {});
+        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING)), () -> {});
     Await.join(supervisor.start());
     closing =
         () -> {

@@ -58,7 +58,7 @@ public interface Layer {
   }
 
   /**
-   * Called once when the node begins a stop in which it keeps its place, while it still serves. The
+   * Called once when a member begins a stop in which it keeps its place, while it still serves. The
    * node may never return, so the layer makes sure that what it stores outside the arcs survives.
    */
   default void prepareStop() {}

@@ -23,8 +23,7 @@ import java.util.Optional;
  *     own name from {@link FeatureRuntime#attach} on, when the directory is locked; empty if the
  *     node has none, and in a simulation
  * @param diskReserveBytes the free disk space below which the node rejects writes
- * @param isClient whether the node is configured as a client. A node that no other can reach may
- *     also become one later; the stack that {@link FeatureRuntime#attach} gets tells that
+ * @param memberOnly refuses what a client cannot do
  */
 public record NodeContext(
     Kringle node,
@@ -38,7 +37,7 @@ public record NodeContext(
     Optional<SideConnections> sideConnections,
     Optional<Path> dataDirectory,
     long diskReserveBytes,
-    boolean isClient) {
+    MemberOnly memberOnly) {
 
   /**
    * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this

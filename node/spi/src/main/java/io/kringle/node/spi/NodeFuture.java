@@ -1,19 +1,12 @@
 package io.kringle.node.spi;
 
-import io.kringle.DurationText;
-import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -28,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the result must be closed, create the future with {@link #own}.
  */
-public final class NodeFuture<T> extends StageVariants<T> implements KringleFuture<T> {
-  private final Waiter waiter;
-  private final Demand demand;
-
+public final class NodeFuture<T> extends BlockingStage<T> implements KringleFuture<T> {
   /** Null unless this stage may depend on a result that must be closed. */
   private volatile @Nullable Ownership ownership;
 
@@ -41,8 +31,7 @@ public final class NodeFuture<T> extends StageVariants<T> implements KringleFutu
   }
 
   NodeFuture(Waiter waiter, Demand demand) {
-    this.waiter = waiter;
-    this.demand = demand;
+    super(waiter, demand);
   }
 
   /** Completes this future with the outcome of {@code source}, and returns it. */
@@ -141,8 +130,8 @@ public final class NodeFuture<T> extends StageVariants<T> implements KringleFutu
     return hasLeft;
   }
 
-  /** Ends a wait without a result. Returns false if the caller must take the result after all. */
-  private boolean abandon() {
+  @Override
+  boolean abandon() {
     List<Ownership.Resource<?>> resources = leave();
     boolean isWithdrawn = false;
     for (Ownership.Resource<?> resource : resources) {
@@ -174,56 +163,13 @@ public final class NodeFuture<T> extends StageVariants<T> implements KringleFutu
   }
 
   @Override
-  public T await() {
-    waiter.checkMayBlock();
-    try {
-      return get();
-    } catch (InterruptedException interrupt) {
-      throw interrupted(interrupt);
-    } catch (ExecutionException failed) {
-      throw unwrap(failed);
-    }
+  void addReader() {
+    addReaders(this, 1);
   }
 
   @Override
-  public T await(Duration timeout) {
-    waiter.checkMayBlock();
-    try {
-      return get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException interrupt) {
-      throw interrupted(interrupt);
-    } catch (ExecutionException failed) {
-      throw unwrap(failed);
-    } catch (TimeoutException expired) {
-      throw new KringleException(
-          KringleException.Kind.TIMEOUT,
-          "no result within " + DurationText.of(timeout) + fate(),
-          expired);
-    }
-  }
-
-  private String fate() {
+  String fate() {
     return ownership instanceof Ownership.Resource<?> ? "" : "; the operation continues";
-  }
-
-  private KringleException interrupted(InterruptedException interrupt) {
-    Thread.currentThread().interrupt();
-    return new KringleException(
-        KringleException.Kind.OUTCOME_UNKNOWN,
-        "interrupted while waiting for a result" + fate(),
-        interrupt);
-  }
-
-  /** A derived stage can also fail with an exception of the application, which keeps its stack. */
-  private static RuntimeException unwrap(ExecutionException failed) {
-    Throwable cause = failed.getCause();
-    if (cause instanceof KringleException known) {
-      return known.withCurrentStack();
-    }
-    if (cause instanceof Error error) {
-      throw error;
-    }
-    return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
   }
 
   @Override
@@ -238,75 +184,6 @@ public final class NodeFuture<T> extends StageVariants<T> implements KringleFutu
   @Override
   public CompletionStage<T> minimalCompletionStage() {
     return copy();
-  }
-
-  @Override
-  public T getNow(T valueIfAbsent) {
-    addReaders(this, 1);
-    return super.getNow(valueIfAbsent);
-  }
-
-  @Override
-  public T join() {
-    boolean interrupted = false;
-    while (true) {
-      try {
-        beforeWaiting(Waiter.FOREVER);
-        break;
-      } catch (InterruptedException interrupt) {
-        // An interrupt does not end a join, in virtual time either.
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return super.join();
-  }
-
-  @Override
-  public T get() throws InterruptedException, ExecutionException {
-    try {
-      beforeWaiting(Waiter.FOREVER);
-      return super.get();
-    } catch (InterruptedException interrupt) {
-      return resultDespite(interrupt);
-    }
-  }
-
-  @Override
-  public T get(long timeout, TimeUnit unit)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    try {
-      return super.get(beforeWaiting(unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException interrupt) {
-      return resultDespite(interrupt);
-    } catch (TimeoutException expired) {
-      if (abandon()) {
-        throw expired;
-      }
-      return super.get();
-    }
-  }
-
-  private T resultDespite(InterruptedException interrupt)
-      throws InterruptedException, ExecutionException {
-    if (abandon()) {
-      throw interrupt;
-    }
-    Thread.currentThread().interrupt();
-    return super.get();
-  }
-
-  /** Returns the real time in nanoseconds for which the thread may block. */
-  private long beforeWaiting(long timeoutNanos) throws InterruptedException {
-    addReaders(this, 1);
-    if (isDone()) {
-      return 0;
-    }
-    waiter.checkMayBlock();
-    demand.raise();
-    return waiter.waitInVirtualTime(this, timeoutNanos);
   }
 
   /**

@@ -111,8 +111,7 @@ public final class Credentials {
     List<X509Certificate> next = Certificates.ofPem(admission);
     boolean isValid =
         next.subList(1, next.size()).equals(chain.subList(1, chain.size()))
-            && issuers.check(next, new Revocations(), now) instanceof CertificateVerdict.Proven
-            && !Certificates.isClient(next.get(0));
+            && issuers.admitsMember(next, now);
     if (!isValid) {
       throw new IllegalArgumentException(
           "the new certificate is not a member's valid certificate of the same ring key");

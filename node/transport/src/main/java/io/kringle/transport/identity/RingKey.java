@@ -151,9 +151,7 @@ public final class RingKey {
   public Admission moved(String pem, Id id, Duration validity, Instant now) {
     List<X509Certificate> chain = Certificates.ofPem(pem);
     X509Certificate node = chain.get(0);
-    if (Certificates.isClient(node)
-        || !(new Issuers(List.of(certificate)).check(chain, new Revocations(), now)
-            instanceof CertificateVerdict.Proven)) {
+    if (!new Issuers(List.of(certificate)).admitsMember(chain, now)) {
       throw new IllegalArgumentException(
           "'%s' has no valid member's certificate of this ring key: select its key with --key"
               .formatted(Certificates.subject(node)));

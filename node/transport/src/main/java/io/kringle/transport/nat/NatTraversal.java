@@ -154,8 +154,7 @@ public final class NatTraversal implements NodeLookup {
     relayedPaths += kind == PathKind.RELAYED ? 1 : 0;
     punchedPaths += kind == PathKind.PUNCHED ? 1 : 0;
     punching.pathOpened(peer, kind);
-    Peer self = context.self();
-    if (!self.endpoint().isDialable() && !self.isClient() && !context.ring.isActive()) {
+    if (context.self().endpoint().isUnreachableMember() && !context.ring.isActive()) {
       // The response to a join request comes from a member that the joining node has not dialled.
       later(() -> reservations.met(peer));
     }

@@ -112,7 +112,7 @@ final class Relay {
     // reservation lets members ask it to dial them; it gets no circuit.
     boolean joining = !context.isOfOwnRing(from);
     reservations.remove(from.id());
-    boolean mayBeJoining = !from.isClient() && !from.endpoint().isDialable();
+    boolean mayBeJoining = from.endpoint().isUnreachableMember();
     if (joining && (!mayBeJoining || joining() >= MAX_JOINING)) {
       refuse(from, reserve, STRANGER);
     } else if (reservations.size() >= config.maxReservations()

@@ -169,11 +169,8 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
 
   @Override
   public void delete(String id, Consumer<Result<Boolean>> done) {
-    if (node.self().isClient() || !id.matches("[0-9a-f]{40}")) {
-      String reason =
-          node.self().isClient()
-              ? "this node is a client; delete the collection through a member"
-              : "the id of a collection must have 40 lower-case hexadecimal digits";
+    if (!id.matches("[0-9a-f]{40}")) {
+      String reason = "the id of a collection must have 40 lower-case hexadecimal digits";
       client.later(done, Result.failed(Failure.Kind.INVALID, reason));
       return;
     }

@@ -45,6 +45,7 @@ final class CopyReporter {
   private final LocalStore store;
   private final Duties duties;
   private final BlobRetention retention;
+  private final boolean isMember;
 
   private Timer timer = Timer.NONE;
   private boolean isBusy;
@@ -74,8 +75,14 @@ final class CopyReporter {
     this.store = store;
     duties = new Duties(node.world(), catalog, store, BlobsConfig.REPORT_INTERVAL, this::prompt);
     retention = new BlobRetention(node.world());
-    hasReconciled = node.ring().self().isClient();
-    owesReport = !hasReconciled;
+    isMember = !node.ring().self().isClient();
+    hasReconciled = !isMember;
+    oweReport();
+  }
+
+  /** The catalog counts on no copy of a client, so a client owes it no report. */
+  private void oweReport() {
+    owesReport |= isMember;
   }
 
   /** Reports as soon as possible, even if this node has no copies. */
@@ -95,7 +102,9 @@ final class CopyReporter {
       return;
     }
     isBusy = true;
-    owesReport |= isPrompted && !node.ring().self().isClient();
+    if (isPrompted) {
+      oweReport();
+    }
     isPrompted = false;
     store.list(
         result -> {
@@ -175,7 +184,9 @@ final class CopyReporter {
     instructions.assigned().forEach(duties::add);
     hasFirstCopies |= !duties.isRepairing();
     isPrompted |= !instructions.assigned().isEmpty();
-    owesReport |= !deleted.isEmpty() && !node.ring().self().isClient();
+    if (!deleted.isEmpty()) {
+      oweReport();
+    }
     store.discard(released, deleted, () -> endRound(lines.size()));
   }
 
@@ -215,9 +226,7 @@ final class CopyReporter {
   }
 
   void prepareStop() {
-    if (!node.ring().self().isClient()) {
-      announce(Intent.STOP);
-    }
+    announce(Intent.STOP);
   }
 
   private void announce(Intent changed) {

@@ -55,7 +55,7 @@ public final class CallsFeature implements Feature {
             context.admission(),
             clock::nanos,
             new HandlerResults(context.meters(), context.payloadTypes()),
-            context.isClient());
+            context.memberOnly());
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new LiveServices(
         context.calls(),

@@ -2,13 +2,13 @@ package io.kringle.calls.runtime;
 
 import io.kringle.CallContext;
 import io.kringle.CallOptions;
-import io.kringle.KringleException;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.FairShare;
@@ -50,6 +50,7 @@ final class ServiceDispatcher {
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final CallQueue calls;
+  private final MemberOnly memberOnly;
   private final FairShare share;
   private final AdmissionController admission;
   private final LongSupplier nanos;
@@ -69,8 +70,6 @@ final class ServiceDispatcher {
 
   /** The boot id of the current instance, drawn on first use. */
   private long bootId = BootIds.UNKNOWN;
-
-  private volatile boolean isClient;
 
   /** The handler of one service, on serialized requests. */
   @FunctionalInterface
@@ -103,8 +102,8 @@ final class ServiceDispatcher {
       AdmissionController admission,
       LongSupplier nanos,
       HandlerResults results,
-      boolean isClient) {
-    this.isClient = isClient;
+      MemberOnly memberOnly) {
+    this.memberOnly = memberOnly;
     this.calls = calls;
     this.share = new FairShare(limits.requests(), limits.requestBytes());
     this.admission = admission;
@@ -114,13 +113,10 @@ final class ServiceDispatcher {
 
   /** Adds a service, or returns false if its name is taken. */
   boolean add(String service, Handler answering, ServiceOptions options, Handlers where) {
-    if (isClient) {
-      throw new KringleException(
-          KringleException.Kind.INVALID,
-          "a client owns no keys, so it cannot serve '"
-              + service
-              + "'; register the service on the members, or accept anycasts or tasks instead");
-    }
+    memberOnly.require(
+        "a client owns no keys, so it cannot serve '"
+            + service
+            + "'; register the service on the members, or accept anycasts or tasks instead");
     String name = "service '" + service + "'";
     Service added =
         new Service(
@@ -146,8 +142,7 @@ final class ServiceDispatcher {
   }
 
   void attach(ProtocolStack stack) {
-    isClient = stack.ring().self().isClient();
-    if (isClient && !services.isEmpty()) {
+    if (!memberOnly.isAllowed() && !services.isEmpty()) {
       LOG.warn(
           "this node has become a client, so no calls reach its services {}", services.keySet());
     }

@@ -54,7 +54,7 @@ final class ModelInternet {
       ModelHost member = start(id -> address, address, null);
       members.add(member);
       if (i == 0) {
-        member.stack.create(Id.ofKey("ring"), List.of(), result -> {});
+        member.stack.lifecycle().create(Id.ofKey("ring"), List.of(), result -> {});
       } else {
         join(member);
       }
@@ -85,7 +85,7 @@ final class ModelInternet {
 
   ModelHost join(ModelHost host) {
     List<Result<Id>> outcome = new ArrayList<>();
-    host.stack.join(List.of(members.get(0).address), outcome::add);
+    host.stack.lifecycle().join(List.of(members.get(0).address), outcome::add);
     await("joining", () -> !outcome.isEmpty(), Duration.ofSeconds(40));
     if (!outcome.get(0).isOk()) {
       throw new AssertionError(outcome.get(0));

@@ -78,7 +78,7 @@ public final class StackNode implements NodeUnderTest {
 
   /** Returns the local arcs that have no serving leader. */
   List<UnavailableArc> unserved() {
-    return stack.unserved();
+    return stack.replication().unavailableArcs();
   }
 
   /** Recovers an arc as {@code arc recover --accept-data-loss} does. */
@@ -92,29 +92,29 @@ public final class StackNode implements NodeUnderTest {
 
   @Override
   public void create(Id ringId) {
-    stack.create(ringId, List.of(), done -> {});
+    stack.lifecycle().create(ringId, List.of(), done -> {});
   }
 
   @Override
   public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    stack.join(seeds, done);
+    stack.lifecycle().join(seeds, done);
   }
 
   @Override
   public void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    stack.resume(ringId, seeds, done);
+    stack.lifecycle().resume(ringId, seeds, done);
   }
 
   @Override
   public void leave(Runnable whenDone) {
-    stack.stop(whenDone);
+    stack.lifecycle().stop(whenDone);
   }
 
   @Override
   public void drain(Consumer<Result<Integer>> done) {
-    List<String> obstacles = stack.obstaclesToLeaving();
+    List<String> obstacles = stack.lifecycle().obstaclesToLeaving();
     if (obstacles.isEmpty()) {
-      stack.leave(false, DRAINING, done);
+      stack.lifecycle().leave(false, DRAINING, done);
     } else {
       done.accept(Result.failed(Failure.Kind.REFUSED, String.join("; ", obstacles)));
     }
@@ -122,12 +122,12 @@ public final class StackNode implements NodeUnderTest {
 
   @Override
   public void onOutdated(Consumer<String> listener) {
-    stack.onOutdated(listener);
+    stack.replication().onOutdated(listener);
   }
 
   /** Returns the highest storage sequence of a peer that this node has recorded durably. */
   long durablyHeardOf(Peer other) {
-    return stack.durablyHeardOf(other);
+    return stack.replication().durableSequenceOf(other);
   }
 
   @Override

@@ -109,7 +109,9 @@ final class ScenarioNode {
           ArcStorage storage = disk.open(seen);
           NodeStack stack = new NodeStack(seen, codec, self, SETTINGS, storage, remembered);
           life = Optional.of(new Life(stack, storage));
-          stack.onOutdated(reason -> simulation.at(Duration.ZERO, () -> becomeNewMember(seeds)));
+          stack
+              .replication()
+              .onOutdated(reason -> simulation.at(Duration.ZERO, () -> becomeNewMember(seeds)));
           enter(stack, seeds);
           return new Steps(stack);
         });
@@ -123,11 +125,11 @@ final class ScenarioNode {
 
   private void enter(NodeStack stack, List<Endpoint> seeds) {
     if (ringId.isPresent()) {
-      stack.resume(ringId.get(), seeds, this::entered);
+      stack.lifecycle().resume(ringId.get(), seeds, this::entered);
     } else if (seeds.isEmpty()) {
-      stack.create(Id.random(random), seeds, this::entered);
+      stack.lifecycle().create(Id.random(random), seeds, this::entered);
     } else {
-      stack.join(seeds, this::entered);
+      stack.lifecycle().join(seeds, this::entered);
     }
   }
 
@@ -157,12 +159,12 @@ final class ScenarioNode {
 
   /** Has the node hand over what it leads, have its place kept, and end. */
   void stop() {
-    step(stack -> stack.stop(this::end));
+    step(stack -> stack.lifecycle().stop(this::end));
   }
 
   /** Has the node leave for good: it ends once others keep all that it kept. */
   void leave() {
-    step(stack -> stack.leave(false, LEAVING, this::left));
+    step(stack -> stack.lifecycle().leave(false, LEAVING, this::left));
   }
 
   private void left(Result<Integer> result) {

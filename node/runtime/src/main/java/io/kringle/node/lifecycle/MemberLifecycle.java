@@ -4,27 +4,29 @@ import io.kringle.OnStop;
 import io.kringle.RingMember;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.node.spi.Layer;
-import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Layers;
+import io.kringle.node.spi.Lifecycle;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.World;
-import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.Ring;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Takes a node out of its ring: by a stop, which ends whatever the outcome, or by a leave, after
- * whose failure the node stays. A stop cancels a leave. Used in steps of the node.
+ * Takes a member into its ring, and out of it: by a stop, which ends whatever the outcome, or by a
+ * leave, after whose failure the node stays. A stop cancels a leave. Used in steps of the node.
  */
-public final class Departure {
-  private final Membership ring;
+public final class MemberLifecycle implements Lifecycle {
+  private final Ring ring;
   private final Replication replication;
-  private final List<Layer> layers;
+  private final Layers layers;
   private final Consumer<RingMember.State> states;
   private final LayerHandOver handOver;
   private final GracefulStop stopping;
+  private boolean recovered;
   private boolean hasLeft;
 
   /**
@@ -33,11 +35,11 @@ public final class Departure {
    * @param stopWithin how long a stop waits for other nodes
    * @param states receives each change of the node's state
    */
-  public Departure(
+  public MemberLifecycle(
       World world,
-      Membership ring,
+      Ring ring,
       Replication replication,
-      List<Layer> layers,
+      Layers layers,
       Duration stopWithin,
       Consumer<RingMember.State> states) {
     this.ring = ring;
@@ -48,9 +50,64 @@ public final class Departure {
     stopping = new GracefulStop(world, replication, layers, stopWithin);
   }
 
-  /** Implements {@link ProtocolStack#prepareStop}. */
+  @Override
+  public void create(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
+
+    recover();
+    ring.create(ringId, seeds);
+    bootstrap();
+    done.accept(Result.ok(ringId));
+  }
+
+  /**
+   * Creates the first arc, unless it exists: the node may have crashed before it stored the ring
+   * id.
+   */
+  private void bootstrap() {
+    if (!replication.hasReplicas()) {
+      replication.bootstrap();
+    }
+  }
+
+  /** Loads the stored replicas once, even if joining is retried. */
+  private void recover() {
+    if (!recovered) {
+      recovered = true;
+      replication.start();
+    }
+  }
+
+  @Override
+  public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
+    recover();
+    ring.join(seeds, done);
+  }
+
+  @Override
+  public void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
+    recover();
+    ring.resume(ringId, seeds, done);
+  }
+
+  @Override
+  public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
+
+    recover();
+    ring.found(
+        newRingId,
+        seeds,
+        expected,
+        result -> {
+          if (result.equals(Result.ok(newRingId))) {
+            bootstrap();
+          }
+          done.accept(result);
+        });
+  }
+
+  @Override
   public void prepareStop(OnStop mode, Consumer<Result<OnStop>> done) {
-    if (!(ring instanceof Ring) || hasLeft) {
+    if (hasLeft) {
       done.accept(Result.ok(OnStop.KEEP_PLACE));
       return;
     }
@@ -62,56 +119,32 @@ public final class Departure {
         mode,
         result -> {
           if (result.equals(Result.ok(OnStop.LEAVE))) {
-            eraseLayers(() -> done.accept(result));
+            layers.erase(() -> done.accept(result));
           } else {
             done.accept(result);
           }
         });
   }
 
-  /** Implements {@link ProtocolStack#stop}. */
+  @Override
   public void stop(Runnable done) {
-    prepareStop(OnStop.KEEP_PLACE, result -> stopLayers(() -> depart(result, done)));
+    prepareStop(OnStop.KEEP_PLACE, result -> layers.stop(() -> depart(result, done)));
   }
 
   private void depart(Result<OnStop> prepared, Runnable done) {
-    if (ring instanceof Ring member && prepared.equals(Result.ok(OnStop.LEAVE))) {
-      member.leavePermanently(done);
+    if (prepared.equals(Result.ok(OnStop.LEAVE))) {
+      ring.leavePermanently(done);
     } else {
       replication.finishStop(() -> ring.leave(done));
     }
   }
 
-  /** Implements {@link ProtocolStack#stopLayers}. */
-  public void stopLayers(Runnable done) {
-    stopLayers(0, done);
-  }
-
-  private void stopLayers(int first, Runnable done) {
-    if (first == layers.size()) {
-      done.run();
-    } else {
-      layers.get(first).stop(() -> stopLayers(first + 1, done));
-    }
-  }
-
-  /** Implements {@link ProtocolStack#eraseLayers}. */
-  public void eraseLayers(Runnable done) {
-    handOver.erase(done);
-  }
-
-  /** Implements {@link ProtocolStack#leave}. */
+  @Override
   public void leave(
       boolean forced,
       Duration within,
       Consumer<Runnable> handedOver,
       Consumer<Result<Integer>> done) {
-    if (!(ring instanceof Ring member)) {
-      // A client has nothing to hand over.
-      states.accept(RingMember.State.LEFT);
-      handedOver.accept(() -> ring.leave(() -> done.accept(Result.ok(0))));
-      return;
-    }
     if (stopping.hasBegun()) {
       done.accept(Result.failed(Failure.Kind.CLOSED, "the node is stopping"));
       return;
@@ -122,9 +155,9 @@ public final class Departure {
           hasLeft = result.isOk();
           states.accept(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
           if (result.isOk()) {
-            handedOver.accept(() -> member.leavePermanently(() -> done.accept(result)));
+            handedOver.accept(() -> ring.leavePermanently(() -> done.accept(result)));
           } else {
-            layers.forEach(layer -> layer.setLeaving(false));
+            layers.all().forEach(layer -> layer.setLeaving(false));
             done.accept(result);
           }
         };
@@ -134,11 +167,16 @@ public final class Departure {
         result -> result.proceed(ended, left -> replication.leave(forced, left, ended)));
   }
 
-  /** Implements {@link ProtocolStack#stay}. */
+  @Override
   public void stay() {
     if (!stopping.hasBegun()) {
       handOver.cancel();
       replication.cancelLeave();
     }
+  }
+
+  @Override
+  public List<String> obstaclesToLeaving() {
+    return replication.obstaclesToLeaving();
   }
 }

@@ -1,4 +1,4 @@
-package io.kringle.node.recovery;
+package io.kringle.node;
 
 import io.kringle.GapRecovery;
 import io.kringle.IdRange;
@@ -15,6 +15,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -23,8 +24,10 @@ import java.util.function.Consumer;
 /**
  * Surveys the whole ring for partial reads and for the recovery of gaps. Used in steps of the node.
  */
-public final class LostRanges {
+final class LostRanges {
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final World world;
   private final Walk walk;
@@ -32,20 +35,22 @@ public final class LostRanges {
 
   private record Survey(long at, List<Arc> unavailable) {}
 
-  /** Lists the members of the ring, and the replicas of those that respond. */
-  public interface Walk {
-    /** Calls {@code done} once. */
-    void start(BiConsumer<MemberList, List<ArcStatus>> done);
+  /** Lists the members in a sector, and the descriptions of those that respond. */
+  interface Walk {
+    void start(
+        ProtocolStack stack,
+        Arc sector,
+        Duration timeout,
+        BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done);
   }
 
-  /** Creates an instance that has not surveyed yet. */
-  public LostRanges(World world, Walk walk) {
+  LostRanges(World world, Walk walk) {
     this.world = world;
     this.walk = walk;
   }
 
   /** Reports the ranges that cannot be served, possibly from a survey of the last seconds. */
-  public void unavailable(boolean acceptsRecent, Consumer<List<Arc>> done) {
+  void unavailable(ProtocolStack stack, boolean acceptsRecent, Consumer<List<Arc>> done) {
     Optional<Survey> recent =
         latest.filter(each -> acceptsRecent && world.now() - each.at() < MAX_AGE_NANOS);
     if (recent.isPresent()) {
@@ -53,7 +58,10 @@ public final class LostRanges {
       return;
     }
     walk.start(
-        (ring, replicas) -> {
+        stack,
+        Arc.CIRCLE,
+        TIMEOUT,
+        (ring, nodes) -> {
           List<Arc> ranges = ring.unavailableRanges().stream().map(LostRanges::arcOf).toList();
           latest = Optional.of(new Survey(world.now(), ranges));
           done.accept(ranges);
@@ -61,30 +69,28 @@ public final class LostRanges {
   }
 
   /** Implements {@link io.kringle.Kringle#recoverGap}. */
-  public void recover(
+  void recover(
       ProtocolStack stack,
       IdRange named,
       RecoveryConsent consent,
       Consumer<Result<GapRecovery>> done) {
-    if (stack.ring().self().isClient()) {
-      done.accept(
-          Result.failed(Failure.Kind.INVALID, "this node is a client; recover through a member"));
-    } else {
-      walk.start(
-          (ring, replicas) -> {
-            GapRecovery found = assess(ring, named);
-            if (consent == RecoveryConsent.LOSE_RECORDS && found.obstacles().isEmpty()) {
-              stack
-                  .backups()
-                  .declareEmpty(
-                      arcOf(found.range()),
-                      replicas,
-                      result -> done.accept(outcome(found, result)));
-            } else {
-              done.accept(Result.ok(found));
-            }
-          });
-    }
+    walk.start(
+        stack,
+        Arc.CIRCLE,
+        TIMEOUT,
+        (ring, nodes) -> {
+          GapRecovery found = assess(ring, named);
+          if (consent == RecoveryConsent.LOSE_RECORDS && found.obstacles().isEmpty()) {
+            List<ArcStatus> replicas =
+                nodes.stream().flatMap(node -> node.arcs().stream()).toList();
+            stack
+                .backups()
+                .declareEmpty(
+                    arcOf(found.range()), replicas, result -> done.accept(outcome(found, result)));
+          } else {
+            done.accept(Result.ok(found));
+          }
+        });
   }
 
   private static Result<GapRecovery> outcome(GapRecovery found, Result<Arc> declared) {

@@ -1,0 +1,130 @@
+package io.kringle.node.files;
+
+import io.kringle.KringleException;
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.Redundancy;
+import io.kringle.ring.membership.RememberedPeers;
+import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.StorageProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a node's storage engine, and decides how the node starts if its data is corrupt. The
+ * decision depends on the node's replica groups:
+ *
+ * <ul>
+ *   <li>Each group has a majority without this node: the others have all records, and this node
+ *       starts as a new member.
+ *   <li>A group has one other member: this node continues with what was written before the damage,
+ *       since the other member has the rest and the group needs both for a majority.
+ *   <li>This node is alone: it refuses to start unless {@code kringle.store.accept-damage} is set.
+ * </ul>
+ */
+public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembered) {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageOpener.class);
+
+  /**
+   * Opens the storage; {@code steps} runs its callbacks in steps of the node.
+   *
+   * @throws RecordsLostException if the node has to start as a new member
+   * @throws KringleException if the node must not start
+   */
+  public ArcStorage open(Optional<DataDirectory> data, Executor steps) {
+    if (config.client()) {
+      data.filter(DataDirectory::holdsRecords).ifPresent(StorageOpener::refuseReplicas);
+      return new NoStorage();
+    }
+    NodeConfig.Storage settings = config.storage();
+    StorageOptions options =
+        new StorageOptions(
+            config.durability(),
+            settings.reserveBytes(),
+            (long) (Runtime.getRuntime().maxMemory() * settings.memoryShare()),
+            settings.rocksdb(),
+            steps);
+    try {
+      return open(data, options);
+    } catch (IOException unreadable) {
+      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
+    }
+  }
+
+  /** The replica groups count on these records, and a client would never serve them. */
+  private static void refuseReplicas(DataDirectory directory) {
+    throw ApiFailures.cannotStart(
+        "a client cannot use a data directory that holds replicas (%s): start the node without --client (kringle.client) and run 'kringle leave' first, or give the client another directory"
+            .formatted(directory.records()));
+  }
+
+  private ArcStorage open(Optional<DataDirectory> data, StorageOptions options) throws IOException {
+    try {
+      return config
+          .storageProvider()
+          .open(
+              data.map(config.persistsRecords() ? DataDirectory::records : DataDirectory::scratch),
+              options);
+    } catch (DamagedStorageException damage) {
+      return openDamaged(data.orElseThrow(), damage, options);
+    }
+  }
+
+  /**
+   * Returns whether each replica group has a majority without this node, whose records are closed.
+   */
+  public boolean isKeptByOthers(DataDirectory directory) {
+    return redundancy(directory) == Redundancy.AMPLE;
+  }
+
+  /** Opens the records up to the damage, if the node may continue with them. */
+  private ArcStorage openDamaged(
+      DataDirectory directory, DamagedStorageException damage, StorageOptions options)
+      throws IOException {
+    Redundancy redundancy = redundancy(directory);
+    if (redundancy == Redundancy.AMPLE) {
+      throw new RecordsLostException(String.valueOf(damage.getMessage()));
+    }
+    if (redundancy == Redundancy.ALONE && !config.storage().acceptDamage()) {
+      throw ApiFailures.cannotStart(
+          damage.getMessage()
+              + ". No other node has these records. Restore the directory from a backup, or accept"
+              + " the loss of all later writes with kringle.store.accept-damage = true",
+          damage);
+    }
+    Path place = directory.records();
+    StorageProvider engine = config.storageProvider();
+    List<Path> files = engine.filesToRepair(place);
+    if (!files.isEmpty()) {
+      directory.copyAside(files);
+    }
+    try {
+      ArcStorage before = engine.openBeforeDamage(place, options);
+      LOG.error(
+          "{}: continuing without the records that were written after the damage",
+          damage.getMessage());
+      return before;
+    } catch (DamagedStorageException noSuchMoment) {
+      throw new RecordsLostException(String.valueOf(noSuchMoment.getMessage()));
+    }
+  }
+
+  private Redundancy redundancy(DataDirectory directory) {
+    Optional<List<ArcStorage.Meta>> metas =
+        config.storageProvider().remainingMetas(directory.records());
+    if (metas.isEmpty()) {
+      return remembered.snapshot().isEmpty() ? Redundancy.ALONE : Redundancy.AMPLE;
+    }
+    Identity self = directory.identity();
+    return Redundancy.of(metas.get(), codec, self.id(), self.incarnation());
+  }
+}

@@ -1,0 +1,237 @@
+package io.kringle.node.health;
+
+import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.Layers;
+import io.kringle.replication.ArcHealth;
+import io.kringle.replication.ArcStatus;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageSpace;
+import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.membership.RememberedPeers;
+import io.kringle.ring.membership.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Determines the health of a member. A member is ready when it has joined its ring, votes in all
+ * arcs that belong on it, and each of them has an established leader with a majority. After that,
+ * an arc may be leaderless for the duration of an election.
+ */
+public final class MemberHealth extends HealthCheck implements RingListener {
+
+  /** The size of the smallest group that keeps a majority without one of its voters. */
+  private static final int MIN_VOTERS = 3;
+
+  private final Ring ring;
+  private final RememberedPeers remembered;
+  private final int replicas;
+
+  /** Whether this instance has reached a peer. */
+  private boolean hasMetPeers;
+
+  /** Whether all arcs have been served at one time since the start. */
+  private boolean hasSettled;
+
+  private MemberHealth(
+      Ring ring, Replication replication, RememberedPeers remembered, int replicas) {
+    super(ring, replication);
+    this.ring = ring;
+    this.remembered = remembered;
+    this.replicas = replicas;
+  }
+
+  /** Returns a check that listens to the ring; {@code replicas} is the setting. */
+  public static MemberHealth follow(
+      Ring ring, Replication replication, RememberedPeers remembered, int replicas) {
+    MemberHealth health = new MemberHealth(ring, replication, remembered, replicas);
+    ring.listen(health);
+    return health;
+  }
+
+  @Override
+  public void met(Peer peer) {
+    hasMetPeers = true;
+  }
+
+  @Override
+  void addObstacles(Layers layers, List<String> obstacles) {
+    checkArcs(obstacles);
+    ring.claim().filter(any -> isOutnumbered()).ifPresent(obstacles::add);
+    if (!hasSettled && obstacles.isEmpty()) {
+      layers
+          .ask(Layer::pendingStart)
+          .forEach(what -> obstacles.add("the node does not yet hold its " + what));
+    }
+    hasSettled |= obstacles.isEmpty();
+  }
+
+  /** One forgotten node of an earlier ring must not take a ring of three out of service. */
+  private boolean isOutnumbered() {
+    return ring.leafSet().peers().size() < 2;
+  }
+
+  @Override
+  void addFindings(HealthReport report) {
+    // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
+    missed().ifPresent(report::problem);
+    checkRisks(report);
+    lostRedundancy().forEach(report::warning);
+    checkSpace(replication.stats().space(), report);
+    ring.otherRings().forEach(report::problem);
+    ring.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
+    replication.collections().memory().warning().ifPresent(report::warning);
+    replication
+        .backups()
+        .setAside()
+        .forEach((number, range) -> report.warning(setAside(number, range)));
+    if (replication.stats().restoring() > 0) {
+      // Not a reason to be unready: the restore itself must reach the node.
+      report.warning("the ring is closed to clients until a restore from a backup is finished");
+    }
+  }
+
+  /** Warns of failures that the ring tolerates, but after which it may not tolerate another. */
+  private List<String> lostRedundancy() {
+    List<String> warnings = new ArrayList<>();
+    for (Peer dead : ring.recentlyDead()) {
+      warnings.add("node %s at %s is dead".formatted(dead.id().brief(), dead.endpoint()));
+    }
+    List<ArcHealth> arcs = replication.arcHealth();
+    List<ArcHealth> degraded =
+        arcs.stream().filter(arc -> arc.state() == ArcHealth.State.DEGRADED).toList();
+    if (!degraded.isEmpty()) {
+      String causes =
+          degraded.stream()
+              .flatMap(arc -> arc.problems().stream())
+              .distinct()
+              .limit(NAMED)
+              .collect(Collectors.joining("; "));
+      warnings.add(
+          "%d of the %d arcs on this node are degraded: %s"
+              .formatted(degraded.size(), arcs.size(), causes));
+    }
+    for (String zone : replication.stats().criticalZones()) {
+      warnings.add(
+          ("some keys would be unavailable if zone %s failed, because it holds too many of their"
+                  + " replicas: add nodes in another zone, or correct kringle.zone")
+              .formatted(zone));
+    }
+    return warnings;
+  }
+
+  private Optional<String> missed() {
+    return hasMetPeers || remembered.size() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "none of the %d peers that this node remembers is reachable: %s"
+                .formatted(remembered.size(), named()));
+  }
+
+  private String named() {
+    String first =
+        remembered.snapshot().stream()
+            .limit(NAMED)
+            .map(each -> each.peer().endpoint().toString())
+            .collect(Collectors.joining(", "));
+    return remembered.size() > NAMED ? first + ", ..." : first;
+  }
+
+  private void checkArcs(List<String> problems) {
+    replication.diskProblem().ifPresent(problems::add);
+    if (!replication.hasReplicas()) {
+      problems.add(
+          "the node stores no data yet: it has not been added as a replica of any arc (key range)");
+    } else if (!replication.hasInitialReplicas()) {
+      problems.add("the node does not yet hold all the arcs (key ranges) that belong on it");
+    }
+    replication.unavailableArcs().stream()
+        .filter(arc -> arc.isOverdue() || !hasSettled)
+        .forEach(arc -> problems.add(line(arc)));
+    int broken = replication.stats().broken();
+    if (broken > 0) {
+      problems.add(broken + " replicas stopped because their storage failed");
+    }
+  }
+
+  private String line(UnavailableArc arc) {
+    return "arc %016x, %s to %s, has had no established leader for %d s: %s%s"
+        .formatted(
+            arc.number(),
+            arc.arc().from().brief(),
+            arc.arc().to().brief(),
+            arc.duration().toSeconds(),
+            arc.members().stream().map(this::line).collect(Collectors.joining(", ")),
+            arc.isBlocked() ? "; " + UnavailableArc.remedy(arc.number()) : "");
+  }
+
+  private String line(UnavailableArc.Member member) {
+    Peer peer = member.peer();
+    String state =
+        peer.equals(ring.self())
+            ? "is this node"
+            : member.isReachable() ? "is reachable" : "is unreachable";
+    return "%s at %s %s%s"
+        .formatted(
+            peer.id().brief(),
+            peer.endpoint(),
+            state,
+            member.isBarred() ? " and " + UnavailableArc.BARRED : "");
+  }
+
+  private static String setAside(long number, Arc range) {
+    return ("this node has set aside its data of %s to %s, because that range was declared empty:"
+            + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"
+            + " delete it with 'kringle arc discard %3$016x'")
+        .formatted(range.from().brief(), range.to().brief(), number);
+  }
+
+  /**
+   * Reports whether the arcs that this node leads can lose a replica. The lines name no numbers of
+   * arcs, so that the status of the ring can merge those of all leaders.
+   */
+  private void checkRisks(HealthReport report) {
+    Optional<Id> self = Optional.of(ring.self().id());
+    List<ArcStatus> led =
+        replication.records().arcs().stream().filter(arc -> arc.leader().equals(self)).toList();
+    int fewest = led.stream().mapToInt(arc -> arc.members().size()).min().orElse(Integer.MAX_VALUE);
+    if (fewest < MIN_VOTERS) {
+      String loss =
+          fewest == 1
+              ? "keys have only one replica, and are lost with its node: "
+              : "keys have only two replicas, and are unavailable if either fails: ";
+      report.lastingRisk(
+          loss
+              + (replicas < MIN_VOTERS ? "set kringle.replicas to 3" : "run at least three nodes"));
+    } else if (led.stream().anyMatch(arc -> arc.health().state() != ArcHealth.State.OK)) {
+      report.risk("replicas are missing or catching up");
+    } else if (fewest < replicas) {
+      report.warning(
+          "keys have %d replicas, but kringle.replicas is %d: add nodes"
+              .formatted(fewest, replicas));
+    }
+  }
+
+  private static void checkSpace(StorageSpace space, HealthReport report) {
+    if (space.level() != SpaceLevel.OK) {
+      String subject =
+          space instanceof StorageSpace.Memory ? "the data has " : "the disk is nearly full, with ";
+      report.problem(
+          subject + space.describeLimit() + ": writes are rejected, reads and deletes continue");
+    }
+    if (space instanceof StorageSpace.Memory memory && memory.isLow()) {
+      report.warning(
+          "the data uses %s of the memory limit of %s (store.memory-share): delete data, or increase the heap"
+              .formatted(
+                  StorageSpace.format(memory.usedBytes()),
+                  StorageSpace.format(memory.limitBytes())));
+    }
+  }
+}
