@@ -7,23 +7,13 @@ import java.util.function.UnaryOperator;
 
 /** Runs a benchmark's node in a child process, with the arguments of {@link BenchRing#add}. */
 final class BenchNode {
-  /** Selects the services, subscribers and workers that a node runs. */
-  enum Role {
-    PLAIN,
-    SERVER,
-    SUBSCRIBER,
-    WORKER,
-    SUBSCRIBING_WORKER,
-    LEASE_HOLDER
-  }
-
   private BenchNode() {}
 
   public static void main(String[] given) throws IOException {
     List<String> settings = List.of(given).subList(2, given.length);
     try (Kringle node = BenchRing.builder(settings).seeds(given[1]).startAndWait()) {
       UnaryOperator<String> commands = UnaryOperator.identity();
-      switch (Role.valueOf(given[0])) {
+      switch (NodeRole.valueOf(given[0])) {
         case PLAIN -> {}
         case LEASE_HOLDER -> commands = LeaseBenchmark.holder(node);
         case SERVER -> CallBenchmark.serve(node);

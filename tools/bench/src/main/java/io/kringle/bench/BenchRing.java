@@ -34,7 +34,7 @@ final class BenchRing implements AutoCloseable {
 
   private static final String ZEROS = "0".repeat(38);
 
-  private final BenchNode.Role role;
+  private final NodeRole role;
   private final String durability;
   private final int slots;
   private final String security;
@@ -56,12 +56,7 @@ final class BenchRing implements AutoCloseable {
    * @param settings of all nodes, each as {@code name=value}
    */
   BenchRing(
-      BenchNode.Role role,
-      String durability,
-      int nodes,
-      int slots,
-      String security,
-      String... settings)
+      NodeRole role, String durability, int nodes, int slots, String security, String... settings)
       throws IOException {
     this.role = role;
     this.durability = durability.toLowerCase(Locale.ROOT);
@@ -82,7 +77,7 @@ final class BenchRing implements AutoCloseable {
 
   /** Measures a new, fully replicated ring, and exits with code 1 if a target is missed. */
   static void measure(
-      BenchNode.Role role, String durability, int nodes, int slots, Measurement measurement)
+      NodeRole role, String durability, int nodes, int slots, Measurement measurement)
       throws IOException, InterruptedException {
     boolean holds;
     try (BenchRing ring = new BenchRing(role, durability, nodes, slots, "open")) {
@@ -95,7 +90,7 @@ final class BenchRing implements AutoCloseable {
   }
 
   /** Measures a ring of three nodes. */
-  static void measure(BenchNode.Role role, String durability, Measurement measurement)
+  static void measure(NodeRole role, String durability, Measurement measurement)
       throws IOException, InterruptedException {
     measure(role, durability, COPIES, COPIES, measurement);
   }

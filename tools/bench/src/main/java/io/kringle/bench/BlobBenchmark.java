@@ -74,7 +74,7 @@ final class BlobBenchmark {
 
   private BenchRing ring(int nodes, int rate) throws IOException {
     return new BenchRing(
-        BenchNode.Role.PLAIN,
+        NodeRole.PLAIN,
         options.text("durability"),
         nodes,
         nodes,

@@ -55,7 +55,7 @@ public final class CallBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(
-        BenchNode.Role.SERVER,
+        NodeRole.SERVER,
         "memory",
         ring -> {
           CallBenchmark benchmark = new CallBenchmark(ring, options);

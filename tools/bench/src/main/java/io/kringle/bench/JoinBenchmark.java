@@ -44,7 +44,7 @@ public final class JoinBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(
-        BenchNode.Role.PLAIN,
+        NodeRole.PLAIN,
         options.text("durability"),
         NODES,
         NODES + 1,

@@ -46,7 +46,7 @@ public final class LeaseBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(
-        BenchNode.Role.LEASE_HOLDER,
+        NodeRole.LEASE_HOLDER,
         options.text("durability"),
         ring -> {
           LeaseBenchmark benchmark = new LeaseBenchmark(ring, options);

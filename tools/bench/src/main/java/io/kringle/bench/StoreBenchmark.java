@@ -55,8 +55,7 @@ public final class StoreBenchmark {
     int nodes = options.number("nodes");
     String security = options.text("security");
     for (String durability : options.texts("durability")) {
-      try (BenchRing ring =
-          new BenchRing(BenchNode.Role.PLAIN, durability, nodes, nodes, security)) {
+      try (BenchRing ring = new BenchRing(NodeRole.PLAIN, durability, nodes, nodes, security)) {
         ring.awaitReplicated();
         if (Boolean.parseBoolean(options.text("client"))) {
           try (Kringle client = ring.startClient()) {

@@ -41,7 +41,7 @@ public final class TakeoverBenchmark {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     int nodes = options.number("nodes");
     BenchRing.measure(
-        BenchNode.Role.PLAIN,
+        NodeRole.PLAIN,
         options.text("durability"),
         nodes,
         nodes,

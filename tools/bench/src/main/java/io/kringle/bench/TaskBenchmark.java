@@ -49,7 +49,7 @@ public final class TaskBenchmark {
     this.ring = ring;
     this.options = options;
     this.durability = durability;
-    this.yardsticks = role(options) == BenchNode.Role.SUBSCRIBING_WORKER;
+    this.yardsticks = role(options) == NodeRole.SUBSCRIBING_WORKER;
     this.queue = ring.node().tasks().queue(QUEUE, byte[].class);
   }
 
@@ -63,10 +63,10 @@ public final class TaskBenchmark {
     }
   }
 
-  private static BenchNode.Role role(BenchOptions options) {
+  private static NodeRole role(BenchOptions options) {
     return Boolean.parseBoolean(options.text("yardsticks"))
-        ? BenchNode.Role.SUBSCRIBING_WORKER
-        : BenchNode.Role.WORKER;
+        ? NodeRole.SUBSCRIBING_WORKER
+        : NodeRole.WORKER;
   }
 
   static void work(Kringle node) {

@@ -56,7 +56,7 @@ public final class TopicBenchmark {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {
       BenchRing.measure(
-          BenchNode.Role.SUBSCRIBER,
+          NodeRole.SUBSCRIBER,
           durability,
           ring -> new TopicBenchmark(ring, options, durability).measure());
     }
