@@ -1,6 +1,7 @@
 package io.kringle.routing;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Message;
 
 /** Lets a message handler reply to one request. Only the first call has an effect. */
@@ -9,4 +10,17 @@ public interface Responder {
   void reply(Message message);
 
   void fail(Failure failure);
+
+  default void fail(Failure.Kind kind, String message) {
+    fail(Failure.of(kind, message));
+  }
+
+  /** Replies with the value of a result, or fails with its failure. */
+  default void complete(Result<? extends Message> result) {
+    if (result instanceof Result.Ok<? extends Message> ok) {
+      reply(ok.value());
+    } else if (result instanceof Result.Failed<?> failed) {
+      fail(failed.failure());
+    }
+  }
 }
