@@ -1,8 +1,7 @@
 package io.kringle.pubsub.http;
 
-import java.util.Iterator;
+import io.kringle.common.BoundedMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,20 +12,20 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 final class UnacknowledgedMessages {
-  private final int max;
 
   /** Guarded by this. */
-  private final Map<Long, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
+  private final BoundedMap<Long, CompletableFuture<Void>> waiting;
 
   /** Messages that were acknowledged after the caller had withdrawn them. Guarded by this. */
-  private final Set<Long> late = new LinkedHashSet<>();
+  private final Set<Long> late;
 
   /**
    * Beyond {@code max}, the oldest message is dropped. The maximum must exceed the concurrency of
    * the stream, so that the group has long redelivered any dropped message.
    */
   UnacknowledgedMessages(int max) {
-    this.max = max;
+    waiting = new BoundedMap<>(max);
+    late = BoundedMap.newSet(max);
   }
 
   /**
@@ -41,13 +40,7 @@ final class UnacknowledgedMessages {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> acknowledged = new CompletableFuture<>();
-    waiting.remove(sequence);
-    waiting.put(sequence, acknowledged);
-    if (waiting.size() > max) {
-      Iterator<Long> oldest = waiting.keySet().iterator();
-      oldest.next();
-      oldest.remove();
-    }
+    waiting.putNewest(sequence, acknowledged);
     return acknowledged;
   }
 
@@ -73,15 +66,8 @@ final class UnacknowledgedMessages {
 
   private synchronized Map<Long, CompletableFuture<Void>> takeUpTo(long sequence) {
     Map<Long, CompletableFuture<Void>> taken = new LinkedHashMap<>();
-    if (waiting.containsKey(sequence)) {
-      Iterator<Map.Entry<Long, CompletableFuture<Void>>> all = waiting.entrySet().iterator();
-      boolean isLast = false;
-      while (!isLast) {
-        Map.Entry<Long, CompletableFuture<Void>> next = all.next();
-        isLast = next.getKey() == sequence;
-        taken.put(next.getKey(), next.getValue());
-        all.remove();
-      }
+    while (waiting.containsKey(sequence)) {
+      taken.putAll(takeOne(waiting.keySet().iterator().next()));
     }
     return taken;
   }
@@ -99,10 +85,5 @@ final class UnacknowledgedMessages {
 
   private synchronized void addLate(long sequence) {
     late.add(sequence);
-    if (late.size() > max) {
-      Iterator<Long> oldest = late.iterator();
-      oldest.next();
-      oldest.remove();
-    }
   }
 }

@@ -207,7 +207,6 @@ public sealed interface TreeMessage extends Message {
       implements TreeMessage {
     public ProbeResponse {
       Names.check(topic);
-      Names.check(topic);
       checkSubscribers("subscribers", subscribers);
       Ranges.count("inFlight", inFlight);
       Ranges.millis("rootMillis", rootMillis);

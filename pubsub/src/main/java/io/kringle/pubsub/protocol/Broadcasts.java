@@ -4,8 +4,10 @@ import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.pubsub.BroadcastStats;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.RingWideMessage.BroadcastRequest;
@@ -59,7 +61,6 @@ public final class Broadcasts {
   private final World world;
   private final RingView ring;
   private final Routing routing;
-  private final int maxPayload;
   private final SeenMessages<Boolean> known;
   private Optional<Consumer<Received>> listener = Optional.empty();
   private long numbers;
@@ -67,14 +68,16 @@ public final class Broadcasts {
   private long received;
   private long forwarded;
   private long repeated;
+
+  /** The messages that were not delivered because the table of seen ids was full. */
   private long dropped;
 
   /** Creates the protocol and registers it with the router. */
-  public Broadcasts(World world, RingView ring, Routing routing, int maxPayload) {
+  public Broadcasts(World world, RingView ring, Routing routing) {
     this.world = world;
     this.ring = ring;
     this.routing = routing;
-    this.maxPayload = maxPayload;
+
     this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), gone -> {});
     this.numbers = world.random().nextLong() >>> 2;
     routing.onDeliver(
@@ -95,22 +98,15 @@ public final class Broadcasts {
    * @param done receives the reach, or {@code TOO_LARGE}, {@code OVERLOADED} or {@code INVALID}
    */
   public void broadcast(Bytes payload, Duration timeout, Consumer<Result<BroadcastReach>> done) {
-    boolean inRange =
-        timeout.toMillis() > 0 && timeout.compareTo(KringleBroadcasts.MAX_TIMEOUT) <= 0;
-    Optional<Failure> refusal =
-        inRange
-            ? refusal(payload)
-            : Optional.of(
-                Failure.of(
-                    Failure.Kind.INVALID,
-                    "the timeout of a broadcast must be between 1 ms and "
-                        + KringleBroadcasts.MAX_TIMEOUT
-                        + ", was "
-                        + timeout));
-    if (refusal.isPresent()) {
-      later(() -> done.accept(Result.failed(refusal.get())));
-      return;
+    if (timeout.toMillis() <= 0 || timeout.compareTo(KringleBroadcasts.MAX_TIMEOUT) > 0) {
+      String violation = "the timeout of a broadcast must be between 1 ms and %s, was %s";
+      fail(done, Failure.Kind.INVALID, violation.formatted(KringleBroadcasts.MAX_TIMEOUT, timeout));
+    } else if (admits(payload, done)) {
+      send(payload, timeout, done);
     }
+  }
+
+  private void send(Bytes payload, Duration timeout, Consumer<Result<BroadcastReach>> done) {
     Peer self = ring.self();
     long millis = timeout.toMillis();
     if (self.isClient()) {
@@ -149,20 +145,15 @@ public final class Broadcasts {
    * @param done receives the number of neighbours sent to, or a failure as for {@link #broadcast}
    */
   public void flood(Bytes payload, int hops, Consumer<Result<Integer>> done) {
-    Optional<Failure> refusal =
-        hops >= 1 && hops <= KringleBroadcasts.MAX_HOPS
-            ? refusal(payload)
-            : Optional.of(
-                Failure.of(
-                    Failure.Kind.INVALID,
-                    "the hop limit of a broadcast must be between 1 and "
-                        + KringleBroadcasts.MAX_HOPS
-                        + ", was "
-                        + hops));
-    if (refusal.isPresent()) {
-      later(() -> done.accept(Result.failed(refusal.get())));
-      return;
+    if (hops < 1 || hops > KringleBroadcasts.MAX_HOPS) {
+      String violation = "the hop limit of a broadcast must be between 1 and %d, was %d";
+      fail(done, Failure.Kind.INVALID, violation.formatted(KringleBroadcasts.MAX_HOPS, hops));
+    } else if (admits(payload, done)) {
+      startFlood(payload, hops, done);
     }
+  }
+
+  private void startFlood(Bytes payload, int hops, Consumer<Result<Integer>> done) {
     Peer self = ring.self();
     if (self.isClient()) {
       Flood flood = new Flood(nextId(), self, hops - 1, payload);
@@ -174,19 +165,23 @@ public final class Broadcasts {
     }
   }
 
-  private Optional<Failure> refusal(Bytes payload) {
-    if (payload.size() > maxPayload) {
-      return Optional.of(
-          Failure.of(
-              Failure.Kind.TOO_LARGE,
-              "the message has " + payload.size() + " bytes; the maximum is " + maxPayload));
+  /** Returns whether there is room for a message, and fails the operation if there is not. */
+  private <T> boolean admits(Bytes payload, Consumer<Result<T>> done) {
+    int max = TopicsConfig.MAX_PAYLOAD_BYTES;
+    if (payload.size() > max) {
+      String violation = "the message has " + payload.size() + " bytes; the maximum is " + max;
+      fail(done, Failure.Kind.TOO_LARGE, violation);
+      return false;
     } else if (isFull(payload)) {
-      return Optional.of(
-          Failure.of(
-              Failure.Kind.OVERLOADED,
-              bytesWaiting + " bytes of broadcasts are in flight; retry later"));
+      String reason = bytesWaiting + " bytes of broadcasts are in flight; retry later";
+      fail(done, Failure.Kind.OVERLOADED, reason);
+      return false;
     }
-    return Optional.empty();
+    return true;
+  }
+
+  private <T> void fail(Consumer<Result<T>> done, Failure.Kind kind, String message) {
+    later(() -> done.accept(Result.failed(kind, message)));
   }
 
   private boolean isFull(Bytes payload) {
@@ -203,8 +198,7 @@ public final class Broadcasts {
 
   private void onRequest(BroadcastRequest spread, Responder responder) {
     if (isFull(spread.payload())) {
-      responder.fail(
-          Failure.of(Failure.Kind.OVERLOADED, ring.self() + " has too many broadcasts in flight"));
+      responder.fail(Failure.Kind.OVERLOADED, ring.self() + " has too many broadcasts in flight");
     } else {
       spread(spread, responder::reply);
     }
@@ -212,7 +206,7 @@ public final class Broadcasts {
 
   /** Delivers the message unless it is a duplicate, and forwards it in either case. */
   private void spread(BroadcastRequest spread, Consumer<BroadcastResponse> done) {
-    Duration within = Duration.ofMillis(Math.max(0, spread.timeoutMillis()));
+    Duration within = Duration.ofMillis(spread.timeoutMillis());
     boolean isNew =
         deliverOnce(spread.id(), within, new Received(spread.origin(), spread.payload()));
     int size = spread.payload().size() + OVERHEAD;
@@ -264,11 +258,7 @@ public final class Broadcasts {
       dropped++;
       return false;
     }
-    Duration max =
-        within.compareTo(KringleBroadcasts.MAX_TIMEOUT) < 0
-            ? within
-            : KringleBroadcasts.MAX_TIMEOUT;
-    known.add(id, true, max.plus(LATE_COPY_WINDOW), now);
+    known.add(id, true, within.plus(LATE_COPY_WINDOW), now);
     received++;
     listener.ifPresent(handler -> later(() -> notifyListener(handler, message)));
     return true;
@@ -290,17 +280,21 @@ public final class Broadcasts {
     return new ArrayList<>(neighbours.values());
   }
 
-  public BroadcastStats stats() {
-    return new BroadcastStats(received, forwarded, repeated, dropped);
+  public void metrics(MetricsSnapshot metrics) {
+    metrics
+        .counter("broadcast.received", received)
+        .counter("broadcast.forwarded", forwarded)
+        .counter("broadcast.repeated", repeated)
+        .counter("broadcast.rejected", dropped);
   }
 
   /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
   public void checkInvariants() {
     known.checkInvariants();
-    if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {
-      throw new IllegalStateException(
-          "the byte count of pending broadcasts is negative or above its limit: " + bytesWaiting);
-    }
+    Invariant.holds(
+        bytesWaiting >= 0 && bytesWaiting <= MAX_BYTES,
+        "the byte count of pending broadcasts is out of bounds",
+        bytesWaiting);
   }
 
   /** A received broadcast and the node that sent it. */

@@ -7,9 +7,11 @@ import io.kringle.Names;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
@@ -145,9 +147,13 @@ public final class Topics implements TopicOperations {
       Subscriber subscriber,
       SubscribeOptions options,
       Consumer<Result<Subscription>> done) {
-    TopicNode found = Names.isName(topic) ? topics.findOrCreate(topic) : null;
+    if (!isName(topic, done)) {
+      return;
+    }
+    TopicNode found = topics.findOrCreate(topic);
     if (found == null) {
-      refuse(topic, done);
+      String full = "this node already has the maximum of " + topics.size() + " topics";
+      context.fail(done, Failure.Kind.OVERLOADED, full);
       return;
     }
     found.subscribers().add(subscriber, options, done);
@@ -159,45 +165,36 @@ public final class Topics implements TopicOperations {
 
   @Override
   public void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done) {
-    if (Names.isName(topic)) {
-      context.retain(Id.ofKey(topic), retention, kept -> retainChunks(topic, kept, done));
-    } else {
-      refuse(topic, done);
+    if (isName(topic, done)) {
+      context
+          .retain(Id.ofKey(topic), retention)
+          .then(kept -> retainChunks(topic, kept))
+          .start(result -> context.later(() -> done.accept(result)));
     }
   }
 
   /** Applies the topic's byte and age limits to its chunk ledger. */
-  private void retainChunks(
-      String topic, Result<Retention> kept, Consumer<Result<Retention>> done) {
-    if (kept instanceof Result.Ok<Retention> ok) {
-      Retention chunks =
-          new Retention(MessageChunks.MAX_RETAINED_CHUNKS, ok.value().bytes(), ok.value().age());
-      context.retain(
-          MessageChunks.ledger(topic),
-          chunks,
-          result -> context.later(() -> done.accept(result.map(also -> ok.value()))));
-    } else {
-      context.later(() -> done.accept(kept));
-    }
+  private Async<Retention> retainChunks(String topic, Retention kept) {
+    Retention chunks = new Retention(MessageChunks.MAX_RETAINED_CHUNKS, kept.bytes(), kept.age());
+    return context.retain(MessageChunks.ledger(topic), chunks).map(also -> kept);
   }
 
   @Override
   public void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done) {
-    if (Names.isName(topic)) {
-      durables.forget(topic, name, forgotten -> context.later(() -> done.accept(forgotten)));
-    } else {
-      refuse(topic, done);
+    if (isName(topic, done)) {
+      durables.forget(topic, name).start(result -> context.later(() -> done.accept(result)));
     }
   }
 
   @Override
   public void publish(
       String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done) {
-    if (!Names.isName(topic)) {
-      refuse(topic, done);
-    } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
+    if (!isName(topic, done)) {
+      return;
+    }
+    if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
       String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
-      context.later(() -> done.accept(Result.failed(Failure.Kind.INVALID, violation)));
+      context.fail(done, Failure.Kind.INVALID, violation);
     } else if (payload.size() > MAX_MESSAGE_BYTES) {
       tooLarge(payload, MAX_MESSAGE_BYTES, done);
     } else {
@@ -214,10 +211,8 @@ public final class Topics implements TopicOperations {
 
   @Override
   public void read(String topic, long after, Consumer<Result<List<Event>>> done) {
-    if (Names.isName(topic)) {
-      TopicPageReader.read(context, topic, after, done);
-    } else {
-      refuse(topic, done);
+    if (isName(topic, done)) {
+      TopicPageReader.read(context, topic, after).start(done);
     }
   }
 
@@ -239,14 +234,9 @@ public final class Topics implements TopicOperations {
       AnycastOptions options,
       Consumer<Result<ManycastReplies>> done) {
     if (acceptors < 1 || acceptors > MAX_ACCEPTORS) {
-      Result<ManycastReplies> failed =
-          Result.failed(
-              Failure.Kind.INVALID,
-              "the number of subscribers that may accept an anycast must be between 1 and "
-                  + MAX_ACCEPTORS
-                  + ", was "
-                  + acceptors);
-      context.later(() -> done.accept(failed));
+      String violation =
+          "the number of subscribers that may accept an anycast must be between 1 and %d, was %d";
+      context.fail(done, Failure.Kind.INVALID, violation.formatted(MAX_ACCEPTORS, acceptors));
     } else {
       offer(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);
     }
@@ -259,13 +249,14 @@ public final class Topics implements TopicOperations {
       AnycastOptions options,
       Consumer<Result<T>> done,
       Function<AnycastOutcome, Result<T>> result) {
-    if (!Names.isName(topic)) {
-      refuse(topic, done);
-    } else if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES) {
+    if (!isName(topic, done)) {
+      return;
+    }
+    if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES) {
       tooLarge(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done);
     } else if (pending >= context.config().maxPending()) {
       String text = pending + " anycasts are already in flight; retry later";
-      context.later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
+      context.fail(done, Failure.Kind.OVERLOADED, text);
     } else {
       pending++;
       Anycast.Request request = new Anycast.Request(topic, nextId(), payload, acceptors);
@@ -285,10 +276,8 @@ public final class Topics implements TopicOperations {
       Member member,
       GroupOptions options,
       Consumer<Result<Membership>> done) {
-    if (Names.isName(topic) && Names.isName(group)) {
+    if (isName(topic, done) && isName(group, done)) {
       groups.join(new GroupName(topic, group), member, options, done);
-    } else {
-      refuse(Names.isName(topic) ? group : topic, done);
     }
   }
 
@@ -297,26 +286,17 @@ public final class Topics implements TopicOperations {
     return new MessageId(self.id(), self.incarnation(), numbers++);
   }
 
-  /** Fails because the name is invalid or, if it is valid, because there are too many topics. */
-  private <T> void refuse(String name, Consumer<Result<T>> done) {
-    Failure failure =
-        Names.validate(name)
-            .map(reason -> "the name " + Names.abbreviate(name) + " " + reason)
-            .map(reason -> Failure.of(Failure.Kind.INVALID, reason))
-            .orElseGet(
-                () ->
-                    Failure.of(
-                        Failure.Kind.OVERLOADED,
-                        "this node already has the maximum of " + topics.size() + " topics"));
-    context.later(() -> done.accept(Result.failed(failure)));
+  /** Returns whether a name is valid, and fails the operation if it is not. */
+  private <T> boolean isName(String name, Consumer<Result<T>> done) {
+    Optional<String> violation =
+        Names.validate(name).map(reason -> "the name " + Names.abbreviate(name) + " " + reason);
+    violation.ifPresent(message -> context.fail(done, Failure.Kind.INVALID, message));
+    return violation.isEmpty();
   }
 
   private <T> void tooLarge(Bytes payload, int max, Consumer<Result<T>> done) {
-    Result<T> result =
-        Result.failed(
-            Failure.Kind.TOO_LARGE,
-            "the message has " + payload.size() + " bytes; the maximum is " + max);
-    context.later(() -> done.accept(result));
+    String violation = "the message has " + payload.size() + " bytes; the maximum is " + max;
+    context.fail(done, Failure.Kind.TOO_LARGE, violation);
   }
 
   /** Sends a request to a peer, or handles it locally in a later step. */
@@ -381,7 +361,7 @@ public final class Topics implements TopicOperations {
   }
 
   /** Handles a refused, broken or silent connection. */
-  public void unreachable(Peer peer, String reason) {
+  public void unreachable(Peer peer) {
     topics.all().forEach(topic -> topic.unreachable(peer));
   }
 
@@ -396,21 +376,11 @@ public final class Topics implements TopicOperations {
       maxChildren = Math.max(maxChildren, topic.children().members().size());
       depth = Math.max(depth, topic.depth());
     }
-    return new TopicsStats(
-        topics.size(),
-        subscribers,
-        children,
-        maxChildren,
-        depth,
-        counters.numbered,
-        counters.delivered,
-        counters.forwarded,
-        counters.repeated,
-        counters.pulled,
-        counters.lost,
-        counters.skipped,
-        counters.rejoined,
-        counters.failing);
+    return new TopicsStats(topics.size(), subscribers, children, maxChildren, depth);
+  }
+
+  public TopicsCounters counters() {
+    return counters;
   }
 
   /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
@@ -420,8 +390,6 @@ public final class Topics implements TopicOperations {
     context.chunks().checkInvariants();
     requests.checkInvariants();
     groups.checkInvariants();
-    if (pending < 0) {
-      throw new IllegalStateException("the count of pending anycasts is negative: " + pending);
-    }
+    Invariant.holds(pending >= 0, "the count of pending anycasts is negative", pending);
   }
 }

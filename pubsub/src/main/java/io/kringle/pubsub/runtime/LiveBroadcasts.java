@@ -50,7 +50,6 @@ final class LiveBroadcasts implements KringleBroadcasts {
   }
 
   private static final class Listeners {
-    private final AtomicInteger count = new AtomicInteger();
     private final List<Handler> all = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
   }
@@ -64,17 +63,14 @@ final class LiveBroadcasts implements KringleBroadcasts {
   public Registration listen(Consumer<BroadcastMessage> handler) {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
     memberOnly.require("a client receives no broadcasts; subscribe to a topic instead");
-    if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
-      listeners.count.decrementAndGet();
-      throw new IllegalStateException(
-          MAX_LISTENERS + " broadcast handlers are already registered, which is the maximum");
-    }
-    listeners.all.add(added);
-    return () -> {
-      if (listeners.all.remove(added)) {
-        listeners.count.decrementAndGet();
+    synchronized (listeners) {
+      if (listeners.all.size() >= MAX_LISTENERS) {
+        throw new IllegalStateException(
+            MAX_LISTENERS + " broadcast handlers are already registered, which is the maximum");
       }
-    };
+      listeners.all.add(added);
+    }
+    return () -> listeners.all.remove(added);
   }
 
   @Override
@@ -127,18 +123,15 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   /** A registration of a listener; the same listener may have several. */
   private static final class Handler {
-    private static final String NAME = "a handler of broadcasts";
 
     private final Consumer<BroadcastMessage> handler;
-    private final Handlers where;
     private final Executor lane;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private Handler(Consumer<BroadcastMessage> handler, Handlers where) {
       this.handler = handler;
-      this.where = where;
-      this.lane = where.inOrder(NAME);
+      this.lane = where.inOrder("a handler of broadcasts");
     }
 
     /** Called in steps of the node only. */
@@ -155,19 +148,9 @@ final class LiveBroadcasts implements KringleBroadcasts {
           () -> {
             waiting.decrementAndGet();
             waitingBytes.addAndGet(-size);
-            tell(message);
+            handler.accept(message);
           });
       return true;
-    }
-
-    // Justification for the broad catch: a failure of the application must not end the node.
-    @SuppressWarnings("IllegalCatch")
-    private void tell(BroadcastMessage message) {
-      try {
-        handler.accept(message);
-      } catch (RuntimeException thrown) {
-        where.failed(NAME, thrown);
-      }
     }
   }
 }

@@ -17,8 +17,8 @@ import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
 import io.kringle.TopicSubscription;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
@@ -27,6 +27,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.protocol.admin.TopicAdmin;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
@@ -34,27 +35,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Implements {@link KringleTopics} by passing each call to the topics layer. */
 record LiveTopics(
-    CallQueue calls,
-    Handlers handlers,
-    PayloadTypes types,
-    Set<LiveSubscription> subscriptions,
-    Set<LiveMembership> memberships)
+    CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
     implements KringleTopics {
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
-    this(calls, handlers, types, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
+    this(calls, handlers, types, ConcurrentHashMap.newKeySet());
   }
 
   @Override
   public KringleTopics onLoop() {
-    return new LiveTopics(calls, handlers.onLoop(), types, subscriptions, memberships);
+    return new LiveTopics(calls, handlers.onLoop(), types, consumers);
   }
 
   @Override
@@ -68,16 +65,8 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
-    LiveSubscription subscription =
-        new LiveSubscription(calls, handlers, topic, handler, options, subscriptions::remove);
-    KringleFuture<TopicSubscription> opening =
-        subscription
-            .open()
-            .thenApply(
-                opened -> {
-                  subscriptions.add(subscription);
-                  return subscription;
-                });
+    LiveSubscription subscription = new LiveSubscription(this, topic, handler, options);
+    KringleFuture<TopicSubscription> opening = subscription.open().thenApply(open -> subscription);
     return calls.own(opening, TopicSubscription::close);
   }
 
@@ -88,16 +77,8 @@ record LiveTopics(
     Objects.requireNonNull(group, "the group is null");
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
-    LiveMembership membership =
-        new LiveMembership(calls, handlers, topic, group, handler, options, memberships::remove);
-    KringleFuture<GroupMembership> opening =
-        membership
-            .open()
-            .thenApply(
-                opened -> {
-                  memberships.add(membership);
-                  return opened;
-                });
+    LiveMembership membership = new LiveMembership(this, topic, group, handler, options);
+    KringleFuture<GroupMembership> opening = membership.open().thenApply(open -> membership);
     return calls.own(opening, GroupMembership::close, membership::close);
   }
 
@@ -141,28 +122,19 @@ record LiveTopics(
     return calls
         .<List<TopicOperations.Event>>ask(
             (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
-        .thenApply(
-            found ->
-                found.stream()
-                    .map(
-                        one -> new TopicMessage(one.topic(), one.sequence(), one.payload().array()))
-                    .toList());
+        .thenApply(found -> found.stream().map(LiveConsumer::message).toList());
   }
 
   @Override
   public KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number) {
-    String once = "dead letter " + number + " of " + group;
+    Optional<String> once = Optional.of(shortened("dead letter " + number + " of " + group));
     return deadLetters(topic, group, Math.max(number, 1) - 1)
+        .thenApply(found -> found.stream().filter(one -> one.sequence() == number).findFirst())
         .thenCompose(
-            found ->
-                found.stream()
-                    .filter(one -> one.sequence() == number)
-                    .findFirst()
-                    .<CompletionStage<Optional<PublishResult>>>map(
-                        one ->
-                            publish(topic, Optional.of(shortened(once)), one.payload())
-                                .thenApply(Optional::of))
-                    .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+            letter ->
+                letter.isPresent()
+                    ? publish(topic, once, letter.get().payload()).thenApply(Optional::of)
+                    : CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /** Returns a key that is not too long. */
@@ -224,7 +196,7 @@ record LiveTopics(
     return calls.validating(
         () -> {
           IndexEntry entry = new IndexEntry(IndexMessage.Kind.DURABLE, topic, name);
-          return calls.ask((stack, done) -> TopicsLayer.admin(stack).deleteConsumer(entry, done));
+          return manage(admin -> admin.deleteConsumer(entry));
         });
   }
 
@@ -239,8 +211,7 @@ record LiveTopics(
             throw new IllegalArgumentException(
                 "the argument 'after' must be empty, or begin with the prefix");
           }
-          return calls.ask(
-              (stack, done) -> TopicsLayer.admin(stack).inspector().list(prefix, after, done));
+          return manage(admin -> admin.inspector().list(prefix, after));
         });
   }
 
@@ -249,8 +220,7 @@ record LiveTopics(
     return calls.validating(
         () -> {
           Names.check(Arguments.topic(topic));
-          return calls.ask(
-              (stack, done) -> TopicsLayer.admin(stack).inspector().describe(topic, done));
+          return manage(admin -> admin.inspector().describe(topic));
         });
   }
 
@@ -259,8 +229,12 @@ record LiveTopics(
     return calls.validating(
         () -> {
           Names.check(Arguments.topic(topic));
-          return calls.ask((stack, done) -> TopicsLayer.admin(stack).delete(topic, done));
+          return manage(admin -> admin.delete(topic));
         });
+  }
+
+  private <T> KringleFuture<T> manage(Function<TopicAdmin, Async<T>> operation) {
+    return calls.ask((stack, done) -> operation.apply(TopicsLayer.admin(stack)).start(done));
   }
 
   /**
@@ -268,19 +242,6 @@ record LiveTopics(
    * wait.
    */
   void leave() {
-    subscriptions.stream().filter(LiveSubscription::isDurable).forEach(LiveSubscription::cancel);
-  }
-
-  void resubscribe() {
-    subscriptions.forEach(LiveSubscription::reopen);
-    memberships.forEach(LiveMembership::reopen);
-  }
-
-  int count() {
-    return subscriptions.size() + memberships.size();
-  }
-
-  static <T> Result<T> refused(String reason) {
-    return Result.failed(io.kringle.common.Failure.Kind.REFUSED, reason);
+    consumers.stream().filter(LiveConsumer::commitsOnClose).forEach(LiveConsumer::disconnect);
   }
 }

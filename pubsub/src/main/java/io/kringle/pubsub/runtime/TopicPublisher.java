@@ -22,22 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Publishes a topic as a reactive stream, with a separate subscription for each subscriber. */
-final class TopicPublisher implements Flow.Publisher<TopicEvent> {
+record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions options)
+    implements Flow.Publisher<TopicEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(TopicPublisher.class);
-
-  private final KringleTopics topics;
-  private final String topic;
-  private final SubscribeOptions options;
-
-  TopicPublisher(KringleTopics topics, String topic, SubscribeOptions options) {
-    this.topics = topics;
-    this.topic = topic;
-    this.options = options;
-  }
 
   @Override
   public void subscribe(Flow.Subscriber<? super TopicEvent> subscriber) {
-    new Delivery(Objects.requireNonNull(subscriber, "the subscriber is null")).begin();
+    Delivery delivery = new Delivery(Objects.requireNonNull(subscriber, "the subscriber is null"));
+    subscriber.onSubscribe(delivery);
+    topics.subscribe(topic, delivery, options).whenComplete(delivery::onOpened);
   }
 
   /** An event that the subscriber has not requested yet. */
@@ -66,33 +59,20 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
       this.subscriber = subscriber;
     }
 
-    private void begin() {
-      Flow.Subscriber<? super TopicEvent> to = subscriber;
-      if (to != null) {
-        to.onSubscribe(this);
+    private void onOpened(TopicSubscription subscription, @Nullable Throwable refusal) {
+      if (refusal == null) {
+        opened.complete(subscription);
+      } else {
+        fail(ApiFailures.of(refusal), false);
       }
-      topics
-          .subscribe(topic, this, options)
-          .whenComplete(
-              (subscription, refusal) -> {
-                if (refusal == null) {
-                  opened.complete(subscription);
-                } else {
-                  fail(ApiFailures.of(refusal), false);
-                }
-              });
     }
 
     @Override
     public void request(long more) {
       if (more <= 0) {
-        fail(
-            new IllegalArgumentException(
-                "Subscription.request needs a positive number (Reactive Streams rule 3.9), but the"
-                    + " subscriber asked for "
-                    + more
-                    + " events"),
-            true);
+        String rule = "Subscription.request needs a positive number (Reactive Streams rule 3.9)";
+        String reason = rule + ", but the subscriber asked for " + more + " events";
+        fail(new IllegalArgumentException(reason), true);
       } else {
         demand.getAndUpdate(now -> now + more < 0 ? Long.MAX_VALUE : now + more);
         signal();

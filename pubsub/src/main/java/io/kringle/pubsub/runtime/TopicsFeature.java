@@ -49,8 +49,7 @@ public final class TopicsFeature implements Feature {
     return new TopicsLayer(
         topics,
         topics.createAdmin(context.services()),
-        new Broadcasts(
-            context.world(), context.ring(), context.routing(), TopicsConfig.MAX_PAYLOAD_BYTES));
+        new Broadcasts(context.world(), context.ring(), context.routing()));
   }
 
   @Override
@@ -73,13 +72,13 @@ public final class TopicsFeature implements Feature {
 
     @Override
     public void restarted() {
-      topics.resubscribe();
+      topics.consumers().forEach(LiveConsumer::reopen);
     }
 
     @Override
     public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
       metrics
-          .gauge("api.subscriptions", topics.count())
+          .gauge("api.subscriptions", topics.consumers().size())
           .counter("handlers.broadcasts.dropped", broadcasts.dropped());
     }
 

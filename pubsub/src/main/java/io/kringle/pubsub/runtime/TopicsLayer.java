@@ -3,7 +3,6 @@ package io.kringle.pubsub.runtime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.messages.RingWideMessage;
@@ -12,6 +11,7 @@ import io.kringle.pubsub.protocol.Broadcasts;
 import io.kringle.pubsub.protocol.Topics;
 import io.kringle.pubsub.protocol.admin.GroupLags;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
+import io.kringle.pubsub.protocol.support.TopicsCounters;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
@@ -40,13 +40,13 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
 
   @Override
   public void unreachable(Peer peer, String reason) {
-    topics.unreachable(peer, reason);
+    topics.unreachable(peer);
   }
 
   @Override
   public void metrics(MetricsSnapshot metrics) {
-    add(topics.stats(), metrics);
-    add(broadcasts.stats(), metrics);
+    add(topics.stats(), topics.counters(), metrics);
+    broadcasts.metrics(metrics);
     for (GroupLags.GroupLag lag : admin.lags().poll()) {
       metrics.series(
           "topics.group.lag",
@@ -58,30 +58,22 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
     }
   }
 
-  private static void add(TopicsStats stats, MetricsSnapshot metrics) {
+  private static void add(TopicsStats stats, TopicsCounters counters, MetricsSnapshot metrics) {
     metrics
         .gauge("topics.topics", stats.topics())
         .gauge("topics.subscribers", stats.subscribers())
         .gauge("topics.children", stats.children())
         .gauge("topics.max.children", stats.maxChildren())
         .gauge("topics.depth", stats.depth())
-        .counter("topics.sequenced", stats.numbered())
-        .counter("topics.delivered", stats.delivered())
-        .counter("topics.forwarded", stats.forwarded())
-        .counter("topics.repeated", stats.repeated())
-        .counter("topics.pulled", stats.pulled())
-        .counter("topics.lost", stats.lost())
-        .counter("topics.skipped", stats.skipped())
-        .counter("topics.rejoined", stats.rejoined())
-        .counter("topics.failing", stats.failing());
-  }
-
-  private static void add(BroadcastStats stats, MetricsSnapshot metrics) {
-    metrics
-        .counter("broadcast.received", stats.received())
-        .counter("broadcast.forwarded", stats.forwarded())
-        .counter("broadcast.repeated", stats.duplicates())
-        .counter("broadcast.rejected", stats.dropped());
+        .counter("topics.sequenced", counters.numbered)
+        .counter("topics.delivered", counters.delivered)
+        .counter("topics.forwarded", counters.forwarded)
+        .counter("topics.repeated", counters.repeated)
+        .counter("topics.pulled", counters.pulled)
+        .counter("topics.lost", counters.lost)
+        .counter("topics.skipped", counters.skipped)
+        .counter("topics.rejoined", counters.rejoined)
+        .counter("topics.failing", counters.failing);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.kringle.BroadcastReach;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
@@ -161,7 +162,9 @@ class BroadcastTest {
       assertThat(cluster.nodes)
           .as(cluster.toString())
           .allSatisfy(node -> assertThat(node.heard).containsExactly("x"));
-      assertThat(cluster.nodes.get(0).broadcasts.stats().duplicates()).isPositive();
+      MetricsSnapshot metrics = new MetricsSnapshot();
+      cluster.nodes.get(0).broadcasts.metrics(metrics);
+      assertThat(metrics.counters().get("kringle.broadcast.repeated")).isPositive();
     }
   }
 

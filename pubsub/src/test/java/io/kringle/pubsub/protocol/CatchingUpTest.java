@@ -105,7 +105,7 @@ class CatchingUpTest {
     assertThat(oldest.missed).isEmpty();
     assertThat(List.of(number, oldest, almost))
         .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(101, 200)));
-    assertThat(cluster.nodes.get(1).topics.stats().skipped()).isEqualTo(80);
+    assertThat(cluster.nodes.get(1).topics.counters().skipped).isEqualTo(80);
   }
 
   @Test

@@ -219,7 +219,7 @@ public final class Cluster {
       this.memory = new LeaderMemory(sized);
       this.topics =
           new Topics(sized, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
-      this.broadcasts = new Broadcasts(checked, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
+      this.broadcasts = new Broadcasts(checked, ring, router);
       broadcasts.listen(message -> heard.add(message.payload().toUtf8()));
       assembled = true;
     }
@@ -308,7 +308,7 @@ public final class Cluster {
         real.unreachable(lost, reason);
       }
       router.unreachable(lost, reason);
-      topics.unreachable(lost, reason);
+      topics.unreachable(lost);
       check();
     }
 

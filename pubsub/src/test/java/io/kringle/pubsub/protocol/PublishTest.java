@@ -118,7 +118,7 @@ class PublishTest {
     alone.publish(TOPIC, "hello");
     cluster.run(1);
     assertThat(other.texts).containsExactly("hello");
-    assertThat(alone.topics.stats().failing()).isEqualTo(1);
+    assertThat(alone.topics.counters().failing).isEqualTo(1);
   }
 
   @Test
@@ -227,7 +227,7 @@ class PublishTest {
     cluster.simulation.network().heal();
     cluster.run(20);
     assertThat(away.sequences).isSorted().hasSize(MANY - 100).doesNotHaveDuplicates();
-    assertThat(away.node.topics.stats().lost()).isEqualTo(100);
+    assertThat(away.node.topics.counters().lost).isEqualTo(100);
   }
 
   @Test

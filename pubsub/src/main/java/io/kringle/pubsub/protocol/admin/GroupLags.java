@@ -1,6 +1,6 @@
 package io.kringle.pubsub.protocol.admin;
 
-import io.kringle.TopicStatus;
+import io.kringle.common.Async;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Measures the lag of consumer groups for the metrics. The node that leads the index of consumers
@@ -48,46 +47,40 @@ public final class GroupLags {
       latest = List.of();
     } else if (!isMeasuring) {
       isMeasuring = true;
-      collect("", MAX_INDEX_PAGES, new ArrayList<>());
+      groups("", MAX_INDEX_PAGES, new ArrayList<>())
+          .then(groups -> TopicInspector.findAll(groups, this::measure))
+          .start(this::finish);
     }
     return latest;
   }
 
-  private void collect(String after, int pages, List<IndexEntry> groups) {
-    index.allConsumers(
-        after,
-        read ->
-            read.proceed(
-                this::finish,
-                page -> {
-                  groups.addAll(TopicInspector.ofKind(Kind.GROUP, page));
-                  if (page.next().isEmpty() || pages == 1) {
-                    FanOut.run(groups, this::measure, this::finish);
-                  } else {
-                    collect(page.next(), pages - 1, groups);
-                  }
-                }));
+  private Async<List<IndexEntry>> groups(String after, int pages, List<IndexEntry> found) {
+    return index
+        .allConsumers(after)
+        .then(
+            page -> {
+              found.addAll(TopicInspector.ofKind(Kind.GROUP, page));
+              boolean isLast = page.next().isEmpty() || pages == 1;
+              return isLast ? Async.of(found) : groups(page.next(), pages - 1, found);
+            });
   }
 
   /** A group that cannot be measured is left out, so that it does not hide the others. */
-  private void measure(IndexEntry entry, Consumer<Result<Optional<GroupLag>>> done) {
+  private Async<Optional<GroupLag>> measure(IndexEntry entry) {
     GroupName name = new GroupName(entry.topic(), entry.name());
-    Consumer<Result<Optional<TopicStatus.Group>>> measured =
-        result ->
-            done.accept(
-                Result.ok(
-                    result.<Optional<GroupLag>>fold(
-                        group -> group.map(found -> new GroupLag(name, found.lag())),
-                        failure -> Optional.empty())));
-    inspector.summary(
-        Id.ofKey(name.topic()), measured, messages -> inspector.group(name, messages, measured));
+    Async<Optional<GroupLag>> lag =
+        inspector
+            .summary(Id.ofKey(name.topic()))
+            .then(messages -> inspector.group(entry, messages))
+            .map(group -> group.map(found -> new GroupLag(name, found.lag())));
+    return done ->
+        lag.start(result -> done.accept(result.isOk() ? result : Result.ok(Optional.empty())));
   }
 
-  private void finish(Result<List<Optional<GroupLag>>> result) {
-    List<Optional<GroupLag>> all = result.fold(found -> found, failure -> List.of());
+  private void finish(Result<List<GroupLag>> result) {
+    List<GroupLag> all = result.fold(found -> found, failure -> List.of());
     latest =
         all.stream()
-            .flatMap(Optional::stream)
             .sorted(Comparator.comparingLong(GroupLag::messages).reversed())
             .limit(MAX_REPORTED)
             .toList();

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.Retention;
+import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
@@ -14,7 +15,6 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
-import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -57,134 +57,89 @@ public final class TopicAdmin {
   }
 
   /** Deletes a topic as {@link io.kringle.KringleTopics#delete} specifies. */
-  public void delete(String topic, Consumer<Result<Boolean>> done) {
-    inspector.describe(
-        topic,
-        described ->
-            described.proceed(
-                done,
-                status ->
-                    clear(
-                        Id.ofKey(topic),
-                        done,
-                        () ->
-                            clear(
-                                MessageChunks.ledger(topic),
-                                done,
-                                () ->
-                                    deleteConsumers(
-                                        topic,
-                                        "",
-                                        deleted ->
-                                            done.accept(
-                                                deleted.map(all -> status.isPresent())))))));
+  public Async<Boolean> delete(String topic) {
+    Async<Boolean> deletion =
+        clear(Id.ofKey(topic))
+            .then(cleared -> clear(MessageChunks.ledger(topic)))
+            .then(cleared -> deleteConsumers(topic, ""));
+    return inspector.describe(topic).then(status -> deletion.map(deleted -> status.isPresent()));
   }
 
   /** Removes the items that a ledger has now, and resets its retention. */
-  private void clear(Id ledger, Consumer<Result<Boolean>> done, Runnable next) {
-    inspector.summary(
-        ledger, done, summary -> trim(ledger, summary, summary.last() + 1, done, next));
+  private Async<Boolean> clear(Id ledger) {
+    return inspector.summary(ledger).then(summary -> trim(ledger, summary, summary.last() + 1));
   }
 
-  private void trim(
-      Id ledger, Summary summary, long before, Consumer<Result<Boolean>> done, Runnable next) {
+  private Async<Boolean> trim(Id ledger, Summary summary, long before) {
     if (summary.firstStored() >= before && summary.retention().equals(Retention.DEFAULT)) {
-      next.run();
-      return;
+      return Async.of(true);
     }
-    context
-        .ledgers()
-        .trim(
-            ledger,
-            before,
-            Retention.DEFAULT,
-            context.ledgerTimeout(),
-            trimmed ->
-                trimmed.proceed(
-                    done,
-                    retention ->
-                        inspector.summary(
-                            ledger, done, rest -> trim(ledger, rest, before, done, next))));
+    Async<Retention> step =
+        done ->
+            context
+                .ledgers()
+                .trim(ledger, before, Retention.DEFAULT, context.ledgerTimeout(), done);
+    return step.then(retention -> inspector.summary(ledger))
+        .then(rest -> trim(ledger, rest, before));
   }
 
-  private void deleteConsumers(String topic, String after, Consumer<Result<Boolean>> done) {
-    index.consumers(
-        topic,
-        after,
-        read ->
-            read.proceed(
-                done,
-                page ->
-                    FanOut.<IndexEntry, Boolean>run(
-                        page.entries(),
-                        this::deleteConsumer,
-                        all -> {
-                          if (all.isOk() && !page.next().isEmpty()) {
-                            deleteConsumers(topic, page.next(), done);
-                          } else {
-                            done.accept(all.map(deleted -> true));
-                          }
-                        })));
+  private Async<Boolean> deleteConsumers(String topic, String after) {
+    return index
+        .consumers(topic, after)
+        .then(
+            page ->
+                Async.all(page.entries(), TopicInspector.CONCURRENCY, this::deleteConsumer)
+                    .map(deleted -> page.next()))
+        .then(next -> next.isEmpty() ? Async.of(true) : deleteConsumers(topic, next));
   }
 
   /** Deletes a durable subscription, or a group without members; reports whether it existed. */
-  public void deleteConsumer(IndexEntry entry, Consumer<Result<Boolean>> done) {
-    Consumer<Result<Boolean>> unregister =
-        deleted ->
-            deleted.proceed(
-                done,
-                existed -> index.remove(entry, removed -> done.accept(removed.map(ok -> existed))));
+  public Async<Boolean> deleteConsumer(IndexEntry entry) {
     if (entry.kind() == Kind.DURABLE) {
-      topics.deleteSubscription(entry.topic(), entry.name(), unregister);
-      return;
+      return unregister(
+          entry, done -> topics.deleteSubscription(entry.topic(), entry.name(), done));
     }
     GroupName group = new GroupName(entry.topic(), entry.name());
     // The offset is read first: a member that joins after the count commits a newer one.
-    context.read(
-        group.ledger(),
-        0,
-        read ->
-            read.proceed(
-                done,
-                page ->
-                    index.countMembers(
-                        group,
-                        counted ->
-                            counted.proceed(
-                                done,
-                                members -> {
-                                  if (members > 0) {
-                                    done.accept(Result.ok(true));
-                                  } else {
-                                    deleteOffset(group, page, unregister);
-                                  }
-                                }))));
+    return context
+        .read(group.ledger(), 0)
+        .then(
+            page ->
+                index
+                    .countMembers(group)
+                    .then(
+                        members ->
+                            members > 0
+                                ? Async.of(true)
+                                : unregister(entry, deleteOffset(group, page))));
   }
 
-  private void deleteOffset(GroupName group, Ledgers.Page page, Consumer<Result<Boolean>> done) {
+  private Async<Boolean> unregister(IndexEntry entry, Async<Boolean> deleteOffset) {
+    return deleteOffset.then(existed -> index.remove(entry).map(removed -> existed));
+  }
+
+  private Async<Boolean> deleteOffset(GroupName group, Ledgers.Page page) {
     if (TopicInspector.latestOffset(page).isEmpty()) {
-      done.accept(Result.ok(false));
-      return;
+      return Async.of(false);
     }
-    context
-        .ledgers()
-        .appendAt(
-            group.ledger(),
-            page.last() + 1,
-            CommittedOffset.DELETED,
-            context.ledgerTimeout(),
-            appended ->
-                done.accept(
-                    appended.fold(
-                        item -> Result.ok(true),
-                        failure ->
-                            Result.failed(
-                                Failure.Kind.UNAVAILABLE,
-                                "consumer group '"
-                                    + group.group()
-                                    + "' may still exist; stop its consumers, then repeat the"
-                                    + " deletion ("
-                                    + failure.message()
-                                    + ")"))));
+    return done ->
+        context
+            .ledgers()
+            .appendAt(
+                group.ledger(),
+                page.last() + 1,
+                CommittedOffset.DELETED,
+                context.ledgerTimeout(),
+                appended ->
+                    done.accept(
+                        appended.fold(
+                            item -> Result.ok(true), failure -> mayExist(group, failure))));
+  }
+
+  private static Result<Boolean> mayExist(GroupName group, Failure cause) {
+    return Result.failed(
+        Failure.Kind.UNAVAILABLE,
+        "consumer group '%s' may still exist; stop its consumers, then repeat the deletion (%s)"
+            .formatted(group.group(), cause.message()));
   }
 }

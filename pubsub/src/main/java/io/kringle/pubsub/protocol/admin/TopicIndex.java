@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.Names;
+import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
@@ -97,32 +98,29 @@ public final class TopicIndex {
   }
 
   private void add(IndexEntry entry) {
-    service
-        .client()
-        .deliver(
-            collection(entry),
-            new UpdateIndex(entry, true),
-            result -> {
-              if (!result.isOk()) {
-                known.remove(entry.topic());
-              }
-            });
+    Consumer<Result<IndexUpdated>> done =
+        result -> {
+          if (!result.isOk()) {
+            known.remove(entry.topic());
+          }
+        };
+    service.client().deliver(collection(entry), new UpdateIndex(entry, true), done);
   }
 
-  void remove(IndexEntry consumer, Consumer<Result<IndexUpdated>> done) {
-    call(CONSUMERS, new UpdateIndex(consumer, false), done);
+  Async<IndexUpdated> remove(IndexEntry consumer) {
+    return call(CONSUMERS, new UpdateIndex(consumer, false));
   }
 
-  void topics(String prefix, String after, Consumer<Result<IndexPage>> done) {
-    call(TOPICS, new ReadIndex(prefix, after), done);
+  Async<IndexPage> topics(String prefix, String after) {
+    return call(TOPICS, new ReadIndex(prefix, after));
   }
 
-  void consumers(String topic, String after, Consumer<Result<IndexPage>> done) {
-    call(CONSUMERS, new ReadIndex(Id.ofKey(topic).toString(), after), done);
+  Async<IndexPage> consumers(String topic, String after) {
+    return call(CONSUMERS, new ReadIndex(Id.ofKey(topic).toString(), after));
   }
 
-  void allConsumers(String after, Consumer<Result<IndexPage>> done) {
-    call(CONSUMERS, new ReadIndex("", after), done);
+  Async<IndexPage> allConsumers(String after) {
+    return call(CONSUMERS, new ReadIndex("", after));
   }
 
   boolean leadsConsumers() {
@@ -130,15 +128,12 @@ public final class TopicIndex {
   }
 
   /** Addresses the collection next to the group's ledger, whose leader is the dispatcher. */
-  void countMembers(GroupName group, Consumer<Result<Integer>> done) {
-    call(
-        CollectionKind.TOPIC_INDEX.collection(group.ledger()),
-        new CountMembers(group),
-        result -> done.accept(result.map(MemberCount::members)));
+  Async<Integer> countMembers(GroupName group) {
+    Id collection = CollectionKind.TOPIC_INDEX.collection(group.ledger());
+    return call(collection, new CountMembers(group)).map(MemberCount::members);
   }
 
-  private <R extends Message> void call(
-      Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
-    service.client().call(collection, request, context.ledgerTimeout(), done);
+  private <R extends Message> Async<R> call(Id collection, LeaderRequest<R> request) {
+    return done -> service.client().call(collection, request, context.ledgerTimeout(), done);
   }
 }

@@ -3,7 +3,7 @@ package io.kringle.pubsub.protocol.admin;
 import io.kringle.Retention;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
-import io.kringle.common.Result;
+import io.kringle.common.Async;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
@@ -19,10 +19,13 @@ import io.kringle.ring.Id;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Assembles the status of topics from their stored messages and the index of their consumers. */
 public final class TopicInspector {
+  /** The number of topics or consumers that one request works on at a time. */
+  static final int CONCURRENCY = 8;
+
   private final TopicsContext context;
   private final TopicIndex index;
 
@@ -32,73 +35,65 @@ public final class TopicInspector {
   }
 
   /** Describes the existing topics among one page of names. */
-  public void list(String prefix, String after, Consumer<Result<TopicPage>> done) {
-    index.topics(prefix, after, read -> read.proceed(done, names -> list(names, done)));
+  public Async<TopicPage> list(String prefix, String after) {
+    return index.topics(prefix, after).then(this::list);
   }
 
-  private void list(IndexPage names, Consumer<Result<TopicPage>> done) {
-    List<String> order = names.entries().stream().map(IndexEntry::topic).toList();
-    Comparator<TopicStatus> asInIndex = Comparator.comparing(topic -> order.indexOf(topic.name()));
+  private Async<TopicPage> list(IndexPage names) {
     Optional<String> next = Optional.of(names.next()).filter(name -> !name.isEmpty());
-    FanOut.<String, Optional<TopicStatus>>run(
-        order,
-        this::describe,
-        all -> done.accept(all.map(found -> new TopicPage(present(found, asInIndex), next))));
+    return findAll(names.entries(), entry -> describe(entry.topic()))
+        .map(found -> new TopicPage(found, next));
   }
 
-  private static <T> List<T> present(List<Optional<T>> found, Comparator<T> order) {
-    return found.stream().flatMap(Optional::stream).sorted(order).toList();
+  /** Looks up each entry, and keeps the results that are present. */
+  static <T> Async<List<T>> findAll(
+      List<IndexEntry> entries, Function<IndexEntry, Async<Optional<T>>> find) {
+    return Async.all(entries, CONCURRENCY, find)
+        .map(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
   /** Describes a topic; empty if it does not exist. */
-  public void describe(String topic, Consumer<Result<Optional<TopicStatus>>> done) {
-    summary(
-        Id.ofKey(topic),
-        done,
-        messages ->
-            summary(
-                MessageChunks.ledger(topic),
-                done,
-                chunks ->
-                    index.consumers(
-                        topic,
-                        "",
-                        read ->
-                            read.proceed(
-                                done,
-                                consumers ->
-                                    describe(topic, messages, chunks.bytes(), consumers, done)))));
+  public Async<Optional<TopicStatus>> describe(String topic) {
+    return summary(Id.ofKey(topic))
+        .then(
+            messages ->
+                summary(MessageChunks.ledger(topic))
+                    .then(chunks -> status(topic, messages, chunks)))
+        .map(status -> Optional.of(status).filter(TopicInspector::exists));
   }
 
-  private void describe(
-      String topic,
-      Summary messages,
-      long chunkBytes,
-      IndexPage consumers,
-      Consumer<Result<Optional<TopicStatus>>> done) {
-    durables(
-        consumers,
-        messages,
-        done,
-        durables ->
-            groups(
-                consumers,
-                messages,
-                done,
-                groups -> {
-                  TopicStatus status =
-                      new TopicStatus(
-                          topic,
-                          messages.retention(),
-                          messages.first(),
-                          messages.last(),
-                          messages.first() > messages.last() ? 0 : messages.bytes() + chunkBytes,
-                          messages.audience(),
-                          durables,
-                          groups,
-                          !consumers.next().isEmpty());
-                  done.accept(Result.ok(Optional.of(status).filter(TopicInspector::exists)));
-                }));
+  private Async<TopicStatus> status(String topic, Summary messages, Summary chunks) {
+    long bytes = messages.first() > messages.last() ? 0 : messages.bytes() + chunks.bytes();
+    return index
+        .consumers(topic, "")
+        .then(page -> consumers(page, messages))
+        .map(
+            found ->
+                new TopicStatus(
+                    topic,
+                    messages.retention(),
+                    messages.first(),
+                    messages.last(),
+                    bytes,
+                    messages.audience(),
+                    sorted(found.durables(), TopicStatus.Durable::name),
+                    sorted(found.groups(), TopicStatus.Group::name),
+                    found.isPartial()));
+  }
+
+  private record Consumers(
+      List<TopicStatus.Durable> durables, List<TopicStatus.Group> groups, boolean isPartial) {}
+
+  private Async<Consumers> consumers(IndexPage page, Summary messages) {
+    return findAll(ofKind(Kind.DURABLE, page), entry -> durable(entry, messages))
+        .then(
+            durables ->
+                findAll(ofKind(Kind.GROUP, page), entry -> group(entry, messages))
+                    .map(groups -> new Consumers(durables, groups, !page.next().isEmpty())));
+  }
+
+  private static <T> List<T> sorted(List<T> consumers, Function<T, String> name) {
+    return consumers.stream().sorted(Comparator.comparing(name)).toList();
   }
 
   private static boolean exists(TopicStatus topic) {
@@ -110,32 +105,18 @@ public final class TopicInspector {
         || !topic.retention().equals(Retention.DEFAULT);
   }
 
-  /** Continues with the summary of a ledger, or fails {@code done}. */
-  <T> void summary(Id ledger, Consumer<Result<T>> done, Consumer<Summary> next) {
-    context.ledgers().describe(ledger, context.ledgerTimeout(), read -> read.proceed(done, next));
+  Async<Summary> summary(Id ledger) {
+    return done -> context.ledgers().describe(ledger, context.ledgerTimeout(), done);
   }
 
   static List<IndexEntry> ofKind(Kind kind, IndexPage page) {
     return page.entries().stream().filter(entry -> entry.kind() == kind).toList();
   }
 
-  private <T> void durables(
-      IndexPage consumers,
-      Summary messages,
-      Consumer<Result<T>> done,
-      Consumer<List<TopicStatus.Durable>> next) {
-    FanOut.<IndexEntry, Optional<TopicStatus.Durable>>run(
-        ofKind(Kind.DURABLE, consumers),
-        (entry, one) ->
-            context.read(
-                DurableSubscriptions.ledger(entry.topic(), entry.name()),
-                0,
-                read -> one.accept(read.map(page -> durable(entry.name(), page, messages)))),
-        all ->
-            all.proceed(
-                done,
-                found ->
-                    next.accept(present(found, Comparator.comparing(TopicStatus.Durable::name)))));
+  private Async<Optional<TopicStatus.Durable>> durable(IndexEntry entry, Summary messages) {
+    return context
+        .read(DurableSubscriptions.ledger(entry.topic(), entry.name()), 0)
+        .map(page -> durable(entry.name(), page, messages));
   }
 
   private static Optional<TopicStatus.Durable> durable(
@@ -151,45 +132,22 @@ public final class TopicInspector {
     return Math.max(0, messages.last() - Math.max(offset, messages.first() - 1));
   }
 
-  private <T> void groups(
-      IndexPage consumers,
-      Summary messages,
-      Consumer<Result<T>> done,
-      Consumer<List<TopicStatus.Group>> next) {
-    FanOut.<IndexEntry, Optional<TopicStatus.Group>>run(
-        ofKind(Kind.GROUP, consumers),
-        (entry, one) -> group(new GroupName(entry.topic(), entry.name()), messages, one),
-        all ->
-            all.proceed(
-                done,
-                found ->
-                    next.accept(present(found, Comparator.comparing(TopicStatus.Group::name)))));
+  /** Describes a group; empty if it has no committed offset. */
+  Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
+    GroupName name = new GroupName(entry.topic(), entry.name());
+    return context
+        .read(name.ledger(), 0)
+        .then(
+            page -> index.countMembers(name).map(members -> group(name, page, messages, members)));
   }
 
-  /** Describes a group; empty if it has no committed offset. */
-  void group(GroupName name, Summary messages, Consumer<Result<Optional<TopicStatus.Group>>> done) {
-    context.read(
-        name.ledger(),
-        0,
-        read ->
-            read.proceed(
-                done,
-                page ->
-                    index.countMembers(
-                        name,
-                        counted ->
-                            done.accept(
-                                counted.map(
-                                    members ->
-                                        latestOffset(page)
-                                            .map(offset -> offset.in(messages.epochs()))
-                                            .map(
-                                                offset ->
-                                                    new TopicStatus.Group(
-                                                        name.group(),
-                                                        offset.low(),
-                                                        lag(offset, messages),
-                                                        members)))))));
+  private static Optional<TopicStatus.Group> group(
+      GroupName name, Ledgers.Page page, Summary messages, int members) {
+    return latestOffset(page)
+        .map(offset -> offset.in(messages.epochs()))
+        .map(
+            offset ->
+                new TopicStatus.Group(name.group(), offset.low(), lag(offset, messages), members));
   }
 
   /** A group's ledger retains so few offsets that they fit into one page. */

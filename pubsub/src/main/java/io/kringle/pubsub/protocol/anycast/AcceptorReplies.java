@@ -1,9 +1,13 @@
 package io.kringle.pubsub.protocol.anycast;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
 import io.kringle.ring.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Caches subscribers' replies to anycast messages, to answer a retransmission. For a reply over 64
@@ -15,44 +19,52 @@ final class AcceptorReplies {
 
   private long bytes;
 
-  Kept newSlot() {
-    return new Kept();
-  }
-
   void checkInvariants() {
-    if (bytes < 0 || bytes > MAX_TOTAL_BYTES) {
-      throw new IllegalStateException(
-          "the cache of anycast replies has a byte count that is negative or above its limit: "
-              + bytes);
-    }
+    Invariant.holds(
+        bytes >= 0 && bytes <= MAX_TOTAL_BYTES,
+        "the byte count of anycast replies is out of bounds",
+        bytes);
   }
 
-  /** The cached response to one offer. */
-  final class Kept {
-    private Result<Message> answer =
+  /** The response to one offer, and the requesters that wait for it. */
+  final class Answer {
+    private final List<Consumer<Result<Message>>> waiting = new ArrayList<>();
+    private Result<Message> kept =
         Result.failed(
             Failure.Kind.OUTCOME_UNKNOWN,
             "the anycast was already delivered, but the subscriber's reply is no longer available"
                 + " to answer this retry");
-
     private int size;
+    private boolean isGiven;
 
-    /** Replaces the cached response if the new one fits. */
-    void keep(Result<Message> what) {
-      int needed = what.fold(Kept::size, failure -> 0);
+    void await(Consumer<Result<Message>> requester) {
+      if (isGiven) {
+        requester.accept(kept);
+      } else {
+        waiting.add(requester);
+      }
+    }
+
+    boolean isGiven() {
+      return isGiven;
+    }
+
+    /** Responds, and caches the response if it fits. Runs again if a subscriber decides late. */
+    void give(Result<Message> answer) {
+      isGiven = true;
+      int needed = answer.fold(Answer::size, failure -> 0);
       if (needed <= MAX_REPLY_BYTES && bytes - size + needed <= MAX_TOTAL_BYTES) {
         bytes += needed - size;
         size = needed;
-        answer = what;
+        kept = answer;
       }
+      List<Consumer<Result<Message>>> requesters = List.copyOf(waiting);
+      waiting.clear();
+      requesters.forEach(each -> each.accept(answer));
     }
 
     private static int size(Message message) {
       return message instanceof Accepted taken ? taken.reply().size() : 0;
-    }
-
-    Result<Message> answer() {
-      return answer;
     }
 
     void release() {

@@ -230,11 +230,8 @@ public final class Anycast {
       Peer peer, Optional<Offer> offer, AskOptions timeout, Consumer<Result<Message>> answered) {
     Peer parent = parents.get(peer.id());
     if (parent == null) {
-      requester.ask(
-          peer,
-          offer.isPresent() ? offer.get() : new ProbeRequest(request.topic()),
-          timeout,
-          answered);
+      Message body = offer.isPresent() ? offer.get() : new ProbeRequest(request.topic());
+      requester.ask(peer, body, timeout, answered);
     } else {
       requester.ask(parent, new AskClient(request.topic(), peer.id(), offer), timeout, answered);
     }

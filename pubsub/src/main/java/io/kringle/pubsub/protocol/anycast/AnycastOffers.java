@@ -1,6 +1,5 @@
 package io.kringle.pubsub.protocol.anycast;
 
-import io.kringle.AnycastOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -10,6 +9,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
 import io.kringle.pubsub.messages.TreeMessage.Declined;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
+import io.kringle.pubsub.protocol.anycast.AcceptorReplies.Answer;
 import io.kringle.pubsub.protocol.cursor.Subscribers;
 import io.kringle.pubsub.protocol.support.SeenMessages;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -26,8 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers an anycast message to this node's subscribers in turn, until one accepts it. The least
@@ -48,7 +46,6 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class AnycastOffers {
-  private static final Logger LOG = LoggerFactory.getLogger(AnycastOffers.class);
 
   private final TopicsContext context;
   private final long bootId;
@@ -82,17 +79,12 @@ final class AnycastOffers {
                   + " handled the message"));
     } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
-      Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));
-      messages.add(offer.id(), offered, longest(repeated), now);
+      Duration keep = TopicsConfig.ANYCAST_RETENTION.plusMillis(offer.timeoutMillis());
+      messages.add(offer.id(), offered, keep, now);
       offered.offer(offer, answer);
     } else {
       answer.accept(Result.ok(new Declined(offer.topic(), candidates.size())));
     }
-  }
-
-  private Duration longest(Duration repeated) {
-    Duration max = AnycastOptions.MAX_TIMEOUT;
-    return TopicsConfig.ANYCAST_RETENTION.plus(repeated.compareTo(max) < 0 ? repeated : max);
   }
 
   private Deque<Subscribers.Local> order(List<Subscribers.Local> candidates) {
@@ -126,46 +118,19 @@ final class AnycastOffers {
     private void offer(Offer offer, Consumer<Result<Message>> answer) {
       Answer known = answers.get(offer.number());
       if (known != null) {
-        known.repeated(answer);
+        known.await(answer);
       } else if (left.isEmpty()) {
         answer.accept(Result.ok(new Declined(offer.topic(), 0)));
       } else {
-        Answer begun = new Answer(answer);
+        Answer begun = replies.new Answer();
+        begun.await(answer);
         answers.put(offer.number(), begun);
         new Round(offer, left, begun).next();
       }
     }
 
     private void forget() {
-      answers.values().forEach(answer -> answer.kept.release());
-    }
-  }
-
-  /** The response to one offer. */
-  private final class Answer {
-    private final List<Consumer<Result<Message>>> waiting = new ArrayList<>();
-    private final AcceptorReplies.Kept kept = replies.newSlot();
-    private boolean given;
-
-    private Answer(Consumer<Result<Message>> requester) {
-      waiting.add(requester);
-    }
-
-    private void repeated(Consumer<Result<Message>> requester) {
-      if (given) {
-        requester.accept(kept.answer());
-      } else {
-        waiting.add(requester);
-      }
-    }
-
-    /** Responds and caches the response. Runs again if a subscriber decides after its timeout. */
-    private void give(Result<Message> answer) {
-      given = true;
-      kept.keep(answer);
-      List<Consumer<Result<Message>>> callbacks = List.copyOf(waiting);
-      waiting.clear();
-      callbacks.forEach(each -> each.accept(answer));
+      answers.values().forEach(Answer::release);
     }
   }
 
@@ -175,6 +140,11 @@ final class AnycastOffers {
     private final Deque<Subscribers.Local> left;
     private final Answer answer;
     private int refused;
+
+    /** The subscriber whose decision is awaited. Only its first response counts. */
+    private Subscribers.@Nullable Local asked;
+
+    private Timer timeout = Timer.NONE;
 
     private Round(Offer offer, Deque<Subscribers.Local> left, Answer answer) {
       this.offer = offer;
@@ -190,73 +160,47 @@ final class AnycastOffers {
       if (candidate == null) {
         answer.give(Result.ok(new Declined(offer.topic(), refused)));
       } else {
-        new Decision(this, candidate).ask();
+        ask(candidate);
       }
     }
 
-    /** Tries no further subscriber once the origin has been notified of a timeout. */
-    private void decided(Result<Bytes> decision) {
-      if (decision instanceof Result.Ok<Bytes> accepted) {
-        answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));
-      } else if (answer.given) {
-        answer.give(Result.ok(new Declined(offer.topic(), refused + 1)));
-      } else {
-        refused++;
-        next();
-      }
-    }
-  }
-
-  /** One subscriber's decision. Only its first response counts. */
-  private final class Decision {
-    private final Round round;
-    private final Subscribers.Local candidate;
-    private @Nullable Timer timeout;
-    private boolean made;
-
-    private Decision(Round round, Subscribers.Local candidate) {
-      this.round = round;
-      this.candidate = candidate;
-    }
-
-    private void ask() {
-      Offer offer = round.offer;
+    private void ask(Subscribers.Local candidate) {
       Duration within = Duration.ofMillis(Math.max(1, offer.timeoutMillis()));
+      asked = candidate;
       candidate.inFlight(1);
       timeout = context.after(within, this::silent);
       try {
-        candidate
-            .subscriber()
-            .offered(new Event(offer.topic(), 0, offer.payload()), within, this::make);
+        Event event = new Event(offer.topic(), 0, offer.payload());
+        candidate.subscriber().offered(event, within, decision -> decided(candidate, decision));
       } catch (RuntimeException thrown) {
-        LOG.warn(
-            "a subscriber of {} threw an exception while handling an anycast message, so the"
-                + " message counts as declined",
-            offer.topic(),
-            thrown);
-        context.counters().failing++;
-        make(Result.failed(Failure.Kind.REFUSED, "the subscriber threw " + thrown));
-      }
-    }
-
-    private void make(Result<Bytes> decision) {
-      if (!made) {
-        made = true;
-        candidate.inFlight(-1);
-        if (timeout != null) {
-          timeout.cancel();
-        }
-        round.decided(decision);
+        context.subscriberFailed(offer.topic(), "an anycast, which counts as declined", thrown);
+        decided(candidate, Result.failed(Failure.Kind.REFUSED, "the subscriber threw " + thrown));
       }
     }
 
     /** The subscriber may have done the work or may still do it, so no other is tried. */
     private void silent() {
-      round.answer.give(
-          unknown(
-              "a subscriber of "
-                  + round.offer.topic()
-                  + " neither accepted nor declined the anycast message in time"));
+      String reason =
+          "a subscriber of %s neither accepted nor declined the anycast message in time";
+      answer.give(unknown(reason.formatted(offer.topic())));
+    }
+
+    /** Tries no further subscriber once the origin has been notified of a timeout. */
+    private void decided(Subscribers.Local candidate, Result<Bytes> decision) {
+      if (!candidate.equals(asked)) {
+        return;
+      }
+      asked = null;
+      candidate.inFlight(-1);
+      timeout.cancel();
+      if (decision instanceof Result.Ok<Bytes> accepted) {
+        answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));
+      } else if (answer.isGiven()) {
+        answer.give(Result.ok(new Declined(offer.topic(), refused + 1)));
+      } else {
+        refused++;
+        next();
+      }
     }
   }
 }

@@ -37,8 +37,7 @@ public final class AnycastRequests {
   public void serve(Routing routing) {
     routing.onDeliver(ProbeRequest.class, this::probe);
     routing.onDeliver(
-        Offer.class,
-        (delivery, offer, responder) -> offer(offer, result -> answer(responder, result)));
+        Offer.class, (delivery, offer, responder) -> offer(offer, responder::complete));
     routing.onDeliver(
         AskClient.class, (delivery, request, responder) -> askClient(request, responder));
   }
@@ -49,9 +48,8 @@ public final class AnycastRequests {
             .flatMap(topic -> topic.children().client(request.client()));
     if (client.isEmpty()) {
       responder.fail(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "the subscribing client is no longer attached to " + context.self()));
+          Failure.Kind.UNAVAILABLE,
+          "the subscribing client is no longer attached to " + context.self());
       return;
     }
     Message body =
@@ -61,9 +59,7 @@ public final class AnycastRequests {
             .offer()
             .map(offer -> Duration.ofMillis(Math.max(1, offer.timeoutMillis())))
             .orElse(TopicsConfig.OFFER_TIMEOUT);
-    context
-        .routing()
-        .ask(client.get(), body, AskOptions.within(timeout), result -> answer(responder, result));
+    context.routing().ask(client.get(), body, AskOptions.within(timeout), responder::complete);
   }
 
   /**
@@ -72,7 +68,7 @@ public final class AnycastRequests {
    */
   private void probe(Delivery delivery, ProbeRequest probe, Responder responder) {
     Id key = Id.ofKey(probe.topic());
-    Optional<Peer> root = context.ledgers().leader(key).filter(peer -> !context.isSelf(peer.id()));
+    Optional<Peer> root = context.otherLeader(key);
     boolean isRouted = delivery.key().equals(key);
     if (!isRouted || context.ledgers().leads(key)) {
       responder.reply(probeLocal(probe));
@@ -80,12 +76,11 @@ public final class AnycastRequests {
       responder.reply(new TreeMessage.RootRedirect(probe.topic(), root.get()));
     } else {
       responder.fail(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              context.self()
-                  + " does not know which node leads topic "
-                  + probe.topic()
-                  + "; try again"));
+          Failure.Kind.UNAVAILABLE,
+          context.self()
+              + " does not know which node leads topic "
+              + probe.topic()
+              + "; try again");
     }
   }
 
@@ -107,13 +102,5 @@ public final class AnycastRequests {
 
   public void checkInvariants() {
     offers.checkInvariants();
-  }
-
-  private static void answer(Responder responder, Result<Message> result) {
-    if (result instanceof Result.Ok<Message> ok) {
-      responder.reply(ok.value());
-    } else {
-      responder.fail(((Result.Failed<Message>) result).failure());
-    }
   }
 }

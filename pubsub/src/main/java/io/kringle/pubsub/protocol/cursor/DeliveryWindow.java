@@ -1,87 +1,90 @@
 package io.kringle.pubsub.protocol.cursor;
 
 import io.kringle.SubscribeOptions;
-import java.util.ArrayDeque;
+import io.kringle.common.Invariant;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks one subscriber's unacknowledged messages in order. A message leaves the window when it and
- * all earlier messages are acknowledged. The common case of at most one message needs no queue.
+ * all earlier messages are acknowledged. The messages form a linked list, so an idle subscriber
+ * holds no queue.
  *
  * <p>Invariant: the window is within the bounds of {@link SubscribeOptions}, or holds one message.
  */
 final class DeliveryWindow {
-  private @Nullable PendingDelivery first;
-  private @Nullable Deque<PendingDelivery> others;
+  private @Nullable Delivery first;
+  private @Nullable Delivery last;
+  private int size;
   private int bytes;
 
-  private int size() {
-    return (first == null ? 0 : 1) + (others == null ? 0 : others.size());
+  /** A delivered message that awaits its acknowledgement. */
+  static final class Delivery {
+    private final long sequence;
+    private final int bytes;
+    private boolean isDone;
+    private @Nullable Delivery next;
+
+    Delivery(long sequence, int bytes) {
+      this.sequence = sequence;
+      this.bytes = bytes;
+    }
   }
 
   boolean hasCapacity(SubscribeOptions options, int more) {
     return first == null
-        || size() < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();
+        || size < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();
   }
 
-  void add(PendingDelivery delivery) {
-    bytes += delivery.bytes();
-    if (first == null) {
+  void add(Delivery delivery) {
+    if (last == null) {
       first = delivery;
     } else {
-      Deque<PendingDelivery> all = others == null ? new ArrayDeque<>(2) : others;
-      all.add(delivery);
-      others = all;
+      last.next = delivery;
     }
+    last = delivery;
+    size++;
+    bytes += delivery.bytes;
   }
 
-  void settle() {
-    PendingDelivery oldest = first;
-    while (oldest != null && oldest.isDone()) {
-      bytes -= oldest.bytes();
-      oldest = others == null ? null : others.poll();
+  /** Acknowledges a message. Returns false if it was acknowledged before. */
+  boolean acknowledge(Delivery delivery) {
+    boolean isNew = !delivery.isDone;
+    delivery.isDone = true;
+    while (first != null && first.isDone) {
+      removeFirst(first);
     }
-    first = oldest;
-    others = others == null || others.isEmpty() ? null : others;
+    return isNew;
+  }
+
+  private void removeFirst(Delivery oldest) {
+    first = oldest.next;
+    last = first == null ? null : last;
+    // The subscriber may keep its callback, which must not retain the later messages.
+    oldest.next = null;
+    size--;
+    bytes -= oldest.bytes;
   }
 
   /** Returns the first unacknowledged sequence number, or {@code next} if there is none. */
   long first(long next) {
-    return first == null ? next : first.sequence();
+    return first == null ? next : first.sequence;
   }
 
   /** Forgets the messages after a sequence number. */
   void dropAfter(long sequence) {
-    List<PendingDelivery> all = new ArrayList<>();
-    if (first != null) {
+    List<Delivery> all = new ArrayList<>();
+    while (first != null) {
       all.add(first);
+      removeFirst(first);
     }
-    if (others != null) {
-      all.addAll(others);
-    }
-    clear();
-    all.stream().filter(delivery -> delivery.sequence() <= sequence).forEach(this::add);
-  }
-
-  void clear() {
-    first = null;
-    others = null;
-    bytes = 0;
+    all.stream().filter(delivery -> delivery.sequence <= sequence).forEach(this::add);
   }
 
   void checkInvariants(SubscribeOptions options) {
-    boolean isBeyond =
-        size() > options.bufferMessages() || bytes > options.bufferBytes() && size() > 1;
-    if (isBeyond || first == null && (bytes != 0 || others != null)) {
-      throw new IllegalStateException(
-          "the count of a subscriber's unacknowledged bytes is inconsistent: "
-              + bytes
-              + " bytes are recorded for "
-              + size()
-              + " messages");
-    }
+    boolean fits = size <= options.bufferMessages() && bytes <= options.bufferBytes();
+    Invariant.holds(fits || size == 1, "a subscriber's window is too large", size, bytes);
+    Invariant.holds(first != null || size == 0 && bytes == 0, "a window is miscounted", bytes);
   }
 }

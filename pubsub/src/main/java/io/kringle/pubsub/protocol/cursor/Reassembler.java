@@ -59,32 +59,22 @@ final class Reassembler {
     source
         .context()
         .chunks()
-        .read(
-            source.topic(),
-            ChunkManifest.decode(item.payload()),
-            result -> read(item, result, here, gone, again));
+        .read(source.topic(), item.payload())
+        .start(
+            result -> {
+              if (result instanceof Result.Ok<Optional<Bytes>> ok) {
+                isInFlight = false;
+                whole = ok.value().map(bytes -> new NumberedMessage(item.sequence(), bytes));
+                (whole.isPresent() ? here : gone).run();
+              } else {
+                source.context().after(RETRY_DELAY, () -> retry(again));
+              }
+            });
   }
 
-  private void read(
-      NumberedMessage item,
-      Result<Optional<Bytes>> result,
-      Runnable here,
-      Runnable gone,
-      Runnable again) {
-    if (result instanceof Result.Ok<Optional<Bytes>> ok) {
-      isInFlight = false;
-      whole = ok.value().map(bytes -> new NumberedMessage(item.sequence(), bytes));
-      (whole.isPresent() ? here : gone).run();
-    } else {
-      source
-          .context()
-          .after(
-              RETRY_DELAY,
-              () -> {
-                isInFlight = false;
-                again.run();
-              });
-    }
+  private void retry(Runnable again) {
+    isInFlight = false;
+    again.run();
   }
 
   void drop() {

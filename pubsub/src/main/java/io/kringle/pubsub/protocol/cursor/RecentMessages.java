@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.cursor;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
 import java.util.ArrayList;
@@ -174,14 +175,8 @@ public final class RecentMessages {
   }
 
   void checkInvariants() {
-    if (size > maxMessages || bytes > maxBytes && size > 1) {
-      throw new IllegalStateException(
-          "the buffer of a topic's recent messages exceeds its limit: it holds "
-              + size
-              + " messages and "
-              + bytes
-              + " bytes");
-    }
+    boolean fits = size <= maxMessages && (bytes <= maxBytes || size <= 1);
+    Invariant.holds(fits, "a topic keeps too many recent messages", size, bytes);
     // Amortizes the full check to constant time.
     if (++checks > size) {
       checks = 0;
@@ -194,11 +189,7 @@ public final class RecentMessages {
     for (long sequence = base + 1; sequence <= base + size; sequence++) {
       sum += payloads[indexOf(sequence)].length;
     }
-    if (bytes != sum) {
-      throw new IllegalStateException(
-          "the buffer of a topic's recent messages has a byte count that differs from its contents:"
-              + " "
-              + bytes);
-    }
+    Invariant.holds(
+        bytes == sum, "the bytes of a topic's recent messages are miscounted", bytes, sum);
   }
 }

@@ -20,15 +20,12 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The local subscribers of one topic. A subscriber is confirmed once the node is connected to the
  * root and the start position is known. From then on, its {@link TopicCursor} misses nothing.
  */
 public final class Subscribers {
-  private static final Logger LOG = LoggerFactory.getLogger(Subscribers.class);
 
   private final TopicSource source;
   private final TopicsContext context;
@@ -62,17 +59,13 @@ public final class Subscribers {
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
     if (all.size() >= context.config().maxSubscribers()) {
-      context.later(
-          () ->
-              done.accept(
-                  Result.failed(
-                      Failure.Kind.OVERLOADED,
-                      "too many subscribers of " + source.topic() + " on this node")));
+      String reason = "too many subscribers of " + source.topic() + " on this node";
+      context.fail(done, Failure.Kind.OVERLOADED, reason);
       return;
     }
     Local local = new Local(subscriber, options, done);
     all.add(local);
-    local.waitToBeConfirmed();
+    local.timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, local::giveUp);
   }
 
   /** Confirms waiting subscribers. All messages after {@code last} will reach this node. */
@@ -118,7 +111,12 @@ public final class Subscribers {
     private final SubscribeOptions options;
     private final TopicCursor cursor;
     private final @Nullable DurableSubscription durable;
-    private @Nullable Waiting waiting;
+
+    /** Receives the confirmation; null once that is due, or the subscription has ended. */
+    private @Nullable Consumer<Result<Subscription>> waiting;
+
+    private Timer timeout = Timer.NONE;
+    private boolean isBeginning;
     private boolean cancelled;
     private int inFlight;
 
@@ -129,7 +127,7 @@ public final class Subscribers {
       this.durable = options.durable().map(this::durable).orElse(null);
       Runnable settled = durable == null ? () -> {} : durable::progress;
       this.cursor = new TopicCursor(source, subscriber, options, settled, this::cutOff);
-      this.waiting = new Waiting(done);
+      this.waiting = done;
     }
 
     private DurableSubscription durable(String name) {
@@ -158,39 +156,29 @@ public final class Subscribers {
       return waiting == null;
     }
 
-    private void waitToBeConfirmed() {
-      Waiting now = waiting;
-      if (now != null) {
-        now.timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::giveUp);
-      }
-    }
-
     private void giveUp() {
-      Waiting ending = waiting;
-      if (ending != null) {
+      Consumer<Result<Subscription>> done = waiting;
+      if (done != null) {
         end(() -> {});
-        ending.done.accept(
-            Result.failed(
-                Failure.Kind.TIMEOUT,
-                "timed out connecting to the leader of topic " + source.topic()));
+        String reason = "timed out connecting to the leader of topic " + source.topic();
+        done.accept(Result.failed(Failure.Kind.TIMEOUT, reason));
       }
     }
 
     private void connected(long last) {
-      Waiting now = waiting;
-      if (now != null && !now.isBeginning) {
-        now.isBeginning = true;
-        begin(last, now);
+      if (waiting != null && !isBeginning) {
+        isBeginning = true;
+        begin(last, waiting);
       }
     }
 
-    private void begin(long last, Waiting now) {
+    private void begin(long last, Consumer<Result<Subscription>> done) {
       DurableSubscription taking = durable;
       Start from = options.from();
       if (taking == null) {
-        cursor.seek(from, subscriber.epoch(), last, () -> positioned(now));
+        cursor.seek(from, subscriber.epoch(), last, () -> positioned(done));
       } else {
-        Runnable take = () -> taking.take(() -> positioned(now));
+        Runnable take = () -> taking.take(() -> positioned(done));
         taking.find(
             stored -> {
               if (from instanceof Start.Resume || stored.offset().isEmpty()) {
@@ -214,10 +202,15 @@ public final class Subscribers {
       return cursor.epoch();
     }
 
-    private void positioned(Waiting now) {
-      now.stop();
+    private void positioned(Consumer<Result<Subscription>> done) {
+      stopWaiting();
+      context.later(() -> confirm(done));
+    }
+
+    private void stopWaiting() {
+      timeout.cancel();
+      timeout = Timer.NONE;
       waiting = null;
-      context.later(() -> confirm(now.done));
     }
 
     private void confirm(Consumer<Result<Subscription>> done) {
@@ -234,8 +227,7 @@ public final class Subscribers {
       try {
         subscriber.ended(reason);
       } catch (RuntimeException thrown) {
-        context.counters().failing++;
-        LOG.warn("a subscriber of {} threw an exception in ended()", source.topic(), thrown);
+        context.subscriberFailed(source.topic(), "the end of its subscription", thrown);
       }
     }
 
@@ -247,10 +239,7 @@ public final class Subscribers {
       }
       cancelled = true;
       cursor.close();
-      if (waiting != null) {
-        waiting.stop();
-        waiting = null;
-      }
+      stopWaiting();
       remove(this);
     }
 
@@ -267,24 +256,6 @@ public final class Subscribers {
     @Override
     public void cancel(Runnable ended) {
       end(ended);
-    }
-  }
-
-  /** The state of a subscriber that is not confirmed yet. */
-  private static final class Waiting {
-    private final Consumer<Result<Subscription>> done;
-    private @Nullable Timer timeout;
-    private boolean isBeginning;
-
-    private Waiting(Consumer<Result<Subscription>> done) {
-      this.done = done;
-    }
-
-    private void stop() {
-      if (timeout != null) {
-        timeout.cancel();
-        timeout = null;
-      }
     }
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscriber;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks one subscriber's position in a topic, and delivers the messages from there.
@@ -40,13 +39,13 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 final class TopicCursor {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicCursor.class);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private static final long NONE = -1;
 
   private final TopicSource source;
+  private final TopicLog log;
   private final Subscriber subscriber;
   private final SubscribeOptions options;
   private final Runnable settled;
@@ -81,6 +80,7 @@ final class TopicCursor {
       Runnable settled,
       Consumer<Failure> cutOff) {
     this.source = source;
+    this.log = source.log();
     this.subscriber = subscriber;
     this.options = options;
     this.settled = settled;
@@ -99,7 +99,7 @@ final class TopicCursor {
   void seek(Start from, OptionalInt readIn, long last, Runnable positioned) {
     if (from instanceof Start.Now) {
       next = last + 1;
-      enter(source.epochs());
+      enter(log.epochs());
       positioned.run();
     } else if (from instanceof Start.After after) {
       seekAfter(Optional.of(after.sequence()), readIn, positioned);
@@ -171,7 +171,7 @@ final class TopicCursor {
     isClosed = true;
     page.close();
     reassembler.drop();
-    outstanding.clear();
+    outstanding.dropAfter(0);
   }
 
   /** Goes back to the first number that a later epoch uses again, if there is such an epoch. */
@@ -189,7 +189,7 @@ final class TopicCursor {
 
   /** Returns the next message from the node's memory, unless that is of another epoch. */
   private Optional<NumberedMessage> remembered() {
-    return source.epochs().current() == epoch ? source.remembered(next) : Optional.empty();
+    return log.epochs().current() == epoch ? log.history().get(next) : Optional.empty();
   }
 
   void onMessage(NumberedMessage message) {
@@ -208,7 +208,7 @@ final class TopicCursor {
       return;
     }
     isAdvancing = true;
-    follow(source.epochs());
+    follow(log.epochs());
     boolean proceeds = isOpen;
     while (proceeds) {
       Optional<NumberedMessage> message = find();
@@ -273,31 +273,26 @@ final class TopicCursor {
     next = message.sequence() + 1;
     source.context().counters().delivered++;
     reassembler.drop();
-    PendingDelivery delivery =
-        new PendingDelivery(this, message.sequence(), message.payload().size());
+    var delivery = new DeliveryWindow.Delivery(message.sequence(), message.payload().size());
     outstanding.add(delivery);
     try {
       Event event = new Event(source.topic(), message.sequence(), message.payload());
-      subscriber.received(event, delivery);
+      subscriber.received(event, () -> acknowledge(delivery));
     } catch (RuntimeException thrown) {
-      source.context().counters().failing++;
-      LOG.warn(
-          "a subscriber of {} threw an exception for message {}",
-          source.topic(),
-          message.sequence(),
-          thrown);
-      delivery.run();
+      source.context().subscriberFailed(source.topic(), "message " + message.sequence(), thrown);
+      acknowledge(delivery);
     }
   }
 
-  void done() {
-    outstanding.settle();
-    settled.run();
-    advance();
+  private void acknowledge(DeliveryWindow.Delivery delivery) {
+    if (outstanding.acknowledge(delivery)) {
+      settled.run();
+      advance();
+    }
   }
 
   private void readIfBehind() {
-    boolean isBehind = next <= source.last();
+    boolean isBehind = next <= log.last();
     hasCaughtUp = hasCaughtUp || isOpen && !isBehind && page.isEmpty();
     boolean isLoaded = !page.isEmpty() || remembered().isPresent();
     if (isOpen && isBehind && !isLoaded && !isReading && outstanding.hasCapacity(options, 0)) {
@@ -354,12 +349,7 @@ final class TopicCursor {
       try {
         subscriber.missed(missed);
       } catch (RuntimeException thrown) {
-        source.context().counters().failing++;
-        LOG.warn(
-            "a subscriber of {} threw an exception when notified of {}",
-            source.topic(),
-            missed,
-            thrown);
+        source.context().subscriberFailed(source.topic(), "the notice of " + missed, thrown);
       }
     }
   }
@@ -368,7 +358,7 @@ final class TopicCursor {
   private void boundWaiting() {
     long first = next;
     while (!isReading && !reassembler.isInFlight() && isTooFarBehind(first)) {
-      first = Math.max(first + 1, source.base() + 1);
+      first = Math.max(first + 1, log.history().base() + 1);
     }
     if (first == next) {
       return;
@@ -377,33 +367,21 @@ final class TopicCursor {
       miss(first);
       return;
     }
-    String slow = "a subscriber of " + source.topic() + " is too slow: message ";
-    cutOff.accept(
-        Failure.of(
-            Failure.Kind.OVERLOADED,
-            slow
-                + outstanding.first(next)
-                + " was unacknowledged when message "
-                + source.last()
-                + " arrived"));
+    String reason =
+        "a subscriber of %s is too slow: message %d was unacknowledged when message %d arrived"
+            .formatted(source.topic(), outstanding.first(next), log.last());
+    cutOff.accept(Failure.of(Failure.Kind.OVERLOADED, reason));
   }
 
   private boolean isTooFarBehind(long from) {
-    return from <= source.base()
-        || source.last() - from >= options.bufferMessages()
-        || from < source.last() && source.bytesFrom(from) > options.bufferBytes();
+    return from <= log.history().base()
+        || log.last() - from >= options.bufferMessages()
+        || from < log.last() && log.history().bytesFrom(from) > options.bufferBytes();
   }
 
   void checkInvariants() {
     outstanding.checkInvariants(options);
-    if (missedFrom > next || isOpen && isClosed || isClosed && !page.isEmpty()) {
-      throw new IllegalStateException(
-          "a subscriber's read state in topic "
-              + source.topic()
-              + " is inconsistent: its next message is "
-              + next
-              + ", and its missed messages start at "
-              + missedFrom);
-    }
+    Invariant.holds(missedFrom <= next, "a gap lies ahead of its cursor", source.topic(), next);
+    Invariant.holds(!isClosed || !isOpen && page.isEmpty(), "a closed cursor is still in use");
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.cursor;
 
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
@@ -93,9 +94,7 @@ public final class TopicLog {
   public void skipTo(long sequence) {
     if (hasBegun() && sequence > last) {
       context.counters().lost += sequence - last;
-      last = sequence;
-      history.startAfter(sequence);
-      drain();
+      begin(sequence);
     }
   }
 
@@ -138,13 +137,6 @@ public final class TopicLog {
 
   public void checkInvariants() {
     history.checkInvariants();
-    if (hasBegun() && !early.isEmpty() && early.firstKey() <= last + 1) {
-      throw new IllegalStateException(
-          "message "
-              + early.firstKey()
-              + " is still held back as out of order, although all messages up to "
-              + last
-              + " have arrived");
-    }
+    Invariant.holds(!hasGap() || early.firstKey() > last + 1, "a due message is held back", last);
   }
 }

@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a durable subscription for one subscriber, commits its offset, and detects a takeover.
@@ -55,7 +53,7 @@ public final class DurableSubscription {
   private final IntSupplier epoch;
   private final Consumer<Failure> lost;
   private DurableState found = new DurableState(0, 0, Optional.empty(), 0, Optional.empty());
-  private @Nullable Timer timer;
+  private Timer timer = Timer.NONE;
 
   /** The sequence number of the acquiring entry; 0 before the acquisition. */
   private long term;
@@ -118,16 +116,9 @@ public final class DurableSubscription {
       append(taken);
       return;
     }
-    context.retain(
-        ledger,
-        RETENTION,
-        retained -> {
-          if (retained.isOk()) {
-            append(taken);
-          } else {
-            again(() -> take(taken));
-          }
-        });
+    context
+        .retain(ledger, RETENTION)
+        .start(either(kept -> append(taken), () -> again(() -> take(taken))));
   }
 
   private void append(Runnable taken) {
@@ -223,15 +214,15 @@ public final class DurableSubscription {
 
   private void lose() {
     stop();
-    lost.accept(DurableSubscriptions.lost(topic, name));
+    String reason =
+        "the durable subscription '%s' to '%s' was taken over by another subscriber, or deleted";
+    lost.accept(Failure.of(Failure.Kind.REFUSED, reason.formatted(name, topic)));
   }
 
   private void stop() {
     isClosed = true;
     durables.letGo(this);
-    if (timer != null) {
-      timer.cancel();
-    }
+    timer.cancel();
   }
 
   /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
@@ -248,31 +239,25 @@ public final class DurableSubscription {
   }
 
   private void read(Consumer<DurableState> then, Runnable otherwise) {
-    context.read(
-        ledger,
-        0,
-        page -> {
-          if (isClosed) {
-            return;
-          }
-          if (page instanceof Result.Ok<Ledgers.Page> ok) {
-            then.accept(DurableState.of(ok.value()));
-          } else {
-            again(otherwise);
-          }
-        });
+    context
+        .read(ledger, 0)
+        .map(DurableState::of)
+        .start(
+            state -> {
+              if (!isClosed) {
+                either(then, () -> again(otherwise)).accept(state);
+              }
+            });
   }
 
-  private void write(DurableEntry entry, LongConsumer then, Runnable otherwise) {
-    context.append(
-        ledger,
-        entry.encode(),
-        appended -> {
-          if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-            then.accept(ok.value().sequence());
-          } else {
-            otherwise.run();
-          }
-        });
+  private void write(DurableEntry entry, Consumer<Long> then, Runnable otherwise) {
+    context
+        .append(ledger, entry.encode())
+        .map(Ledgers.Appended::sequence)
+        .start(either(then, otherwise));
+  }
+
+  private static <T> Consumer<Result<T>> either(Consumer<T> then, Runnable otherwise) {
+    return result -> result.proceed(failed -> otherwise.run(), then);
   }
 }

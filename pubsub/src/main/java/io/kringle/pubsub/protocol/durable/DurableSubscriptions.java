@@ -1,11 +1,9 @@
 package io.kringle.pubsub.protocol.durable;
 
 import io.kringle.Retention;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
+import io.kringle.common.Async;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Tracks the durable subscriptions of this node's subscribers; each has one subscriber at most.
@@ -69,45 +66,27 @@ public final class DurableSubscriptions {
     }
   }
 
-  /** Deletes a subscription and notifies its holder; {@code done} receives whether it existed. */
-  public void forget(String topic, String name, Consumer<Result<Boolean>> done) {
-    Id ledger = ledger(topic, name);
-    context.read(
-        ledger,
-        0,
-        read -> read.proceed(done, page -> forget(topic, name, DurableState.of(page), done)));
+  /** Deletes a subscription and notifies its holder. The result is whether it existed. */
+  public Async<Boolean> forget(String topic, String name) {
+    return context
+        .read(ledger(topic, name), 0)
+        .map(DurableState::of)
+        .then(state -> state.offset().isEmpty() ? Async.of(false) : forget(topic, name, state));
   }
 
-  private void forget(
-      String topic, String name, DurableState state, Consumer<Result<Boolean>> done) {
-    if (state.offset().isEmpty()) {
-      done.accept(Result.ok(false));
-      return;
-    }
+  private Async<Boolean> forget(String topic, String name, DurableState state) {
     Id ledger = ledger(topic, name);
     DurableEntry entry =
         new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, 0, context.self());
-    context.append(
-        ledger,
-        entry.encode(),
-        appended -> {
-          if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-            TakenOver notice = new TakenOver(topic, name, ok.value().sequence());
-            state.holder().ifPresent(peer -> notifyHolder(peer, notice));
-            // If this fails, only one small entry remains.
-            context.retain(ledger, NOTHING, kept -> {});
-          }
-          done.accept(appended.map(sequence -> true));
-        });
-  }
-
-  static Failure lost(String topic, String name) {
-    return Failure.of(
-        Failure.Kind.REFUSED,
-        "the durable subscription '"
-            + name
-            + "' to '"
-            + topic
-            + "' was taken over by another subscriber, or deleted");
+    return context
+        .append(ledger, entry.encode())
+        .map(
+            appended -> {
+              TakenOver notice = new TakenOver(topic, name, appended.sequence());
+              state.holder().ifPresent(peer -> notifyHolder(peer, notice));
+              // If this fails, only one small entry remains.
+              context.retain(ledger, NOTHING).start(kept -> {});
+              return true;
+            });
   }
 }

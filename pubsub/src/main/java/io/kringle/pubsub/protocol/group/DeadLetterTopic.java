@@ -2,19 +2,17 @@ package io.kringle.pubsub.protocol.group;
 
 import io.kringle.PublishResult;
 import io.kringle.Retention;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Moves the messages that a consumer group failed to handle to the group's dead-letter topic. They
@@ -22,25 +20,12 @@ import java.util.function.Consumer;
  * If the dispatcher dies in between, its successor publishes under the same key. A dead letter thus
  * appears at least once, and exactly once while the key is remembered.
  */
-final class DeadLetterTopic {
+record DeadLetterTopic(TopicsContext context, TopicOperations topics, GroupName name) {
   private static final Retention RETENTION = new Retention(10_000, 64L << 20, Duration.ofDays(30));
 
-  private final TopicsContext context;
-  private final TopicOperations topics;
-  private final GroupName name;
-
-  DeadLetterTopic(TopicsContext context, TopicOperations topics, GroupName name) {
-    this.context = context;
-    this.topics = topics;
-    this.name = name;
-  }
-
   /** Reads a message or manifest from the source topic; empty if it is no longer retained. */
-  void read(long sequence, Consumer<Result<Optional<Bytes>>> done) {
-    context.read(
-        Id.ofKey(name.topic()),
-        sequence - 1,
-        page -> done.accept(page.map(some -> find(sequence, some))));
+  Async<Optional<Bytes>> read(long sequence) {
+    return context.read(Id.ofKey(name.topic()), sequence - 1).map(page -> find(sequence, page));
   }
 
   private static Optional<Bytes> find(long sequence, Ledgers.Page page) {
@@ -50,48 +35,24 @@ final class DeadLetterTopic {
         .findFirst();
   }
 
-  /** Publishes a dead letter. The result is empty if the message is no longer retained. */
-  void add(
-      NumberedMessage message,
-      LedgerEpochs epochs,
-      Consumer<Result<Optional<PublishResult>>> done) {
+  /** Publishes a dead letter. The result is false if the message is no longer retained. */
+  Async<Boolean> add(NumberedMessage message, LedgerEpochs epochs) {
     String position = epochs.current() + " " + message.sequence();
-    if (ChunkManifest.isManifest(message.payload())) {
-      context
-          .chunks()
-          .read(
-              name.topic(),
-              ChunkManifest.decode(message.payload()),
-              whole -> addReassembled(position, whole, done));
-    } else {
-      publish(position, message.payload(), done);
-    }
+    return context
+        .chunks()
+        .read(name.topic(), message.payload())
+        .then(whole -> whole.isPresent() ? publish(position, whole.get()) : Async.of(false));
   }
 
-  private void addReassembled(
-      String position,
-      Result<Optional<Bytes>> whole,
-      Consumer<Result<Optional<PublishResult>>> done) {
-    Optional<Bytes> found = whole.fold(some -> some, failure -> Optional.empty());
-    if (found.isPresent()) {
-      publish(position, found.get(), done);
-    } else {
-      done.accept(whole.map(gone -> Optional.empty()));
-    }
-  }
-
-  private void publish(
-      String position, Bytes payload, Consumer<Result<Optional<PublishResult>>> done) {
+  private Async<Boolean> publish(String position, Bytes payload) {
     Optional<String> once = Optional.of(position + " " + Id.hash(payload.array()));
-    topics.publish(name.deadLetters(), once, payload, published -> published(published, done));
-  }
-
-  private void published(
-      Result<PublishResult> published, Consumer<Result<Optional<PublishResult>>> done) {
-    boolean isFirst = published.fold(some -> some.sequence() == 1, failure -> false);
-    if (isFirst) {
-      topics.setRetention(name.deadLetters(), RETENTION, kept -> {});
-    }
-    done.accept(published.map(Optional::of));
+    Async<PublishResult> publish = done -> topics.publish(name.deadLetters(), once, payload, done);
+    return publish.map(
+        published -> {
+          if (published.sequence() == 1) {
+            topics.setRetention(name.deadLetters(), RETENTION, kept -> {});
+          }
+          return true;
+        });
   }
 }

@@ -57,6 +57,9 @@ final class GroupDispatcher implements RelaySubscriber {
   /** The delay before a failed read or dead-letter publish is retried. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
+  /** The time for which a member may be silent. */
+  private static final Duration LEASE = TopicsConfig.BEAT.multipliedBy(4);
+
   private final TopicsContext context;
   private final TopicOperations topics;
   private final GroupName name;
@@ -103,7 +106,7 @@ final class GroupDispatcher implements RelaySubscriber {
     } else if (read.value().isEmpty()) {
       ledger.create(created -> subscribe(created, startAfter, true));
     } else {
-      Duration grace = read.value().get().isQuiet() ? Duration.ZERO : lease();
+      Duration grace = read.value().get().isQuiet() ? Duration.ZERO : LEASE;
       dispatchFrom = context.world().now() + grace.toNanos();
       storedEpoch = OptionalInt.of(ledger.epoch());
       subscribe(read, ledger.low(), false);
@@ -205,9 +208,8 @@ final class GroupDispatcher implements RelaySubscriber {
       early.add(() -> report(report, responder));
     } else if (members.isFullFor(report)) {
       responder.fail(
-          Failure.of(
-              Failure.Kind.OVERLOADED,
-              name + " already has the maximum number of members for a consumer group"));
+          Failure.Kind.OVERLOADED,
+          name + " already has the maximum number of members for a consumer group");
     } else {
       apply(report, members.heard(report));
       ledger.write(false, written -> confirm(written, responder));
@@ -217,7 +219,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   private void reject(Responder responder) {
     String reason = context.self() + " does not lead consumer group " + name + " now; try again";
-    responder.fail(Failure.of(Failure.Kind.UNAVAILABLE, reason));
+    responder.fail(Failure.Kind.UNAVAILABLE, reason);
   }
 
   private void apply(MemberReport report, Member member) {
@@ -309,13 +311,17 @@ final class GroupDispatcher implements RelaySubscriber {
   private void dispatch(Pending message, Member member) {
     if (message.payload.isEmpty()) {
       message.isBusy = true;
-      deadLetters.read(message.sequence, whenCurrent(message, payload -> loaded(message, payload)));
+      deadLetters
+          .read(message.sequence)
+          .start(whenCurrent(message, payload -> loaded(message, payload)));
       return;
     }
     NumberedMessage numbered = new NumberedMessage(message.sequence, message.payload.get());
     if (message.failures >= member.attempts()) {
       message.isBusy = true;
-      deadLetters.add(numbered, epochs, whenCurrent(message, published -> deadLettered(message)));
+      deadLetters
+          .add(numbered, epochs)
+          .start(whenCurrent(message, published -> deadLettered(message)));
       return;
     }
     message.holder = member;
@@ -325,7 +331,7 @@ final class GroupDispatcher implements RelaySubscriber {
         .ask(
             member.node(),
             new Deliver(name, member.number(), numbered, epochs, message.failures + 1),
-            AskOptions.within(lease()),
+            AskOptions.within(LEASE),
             response -> delivered(message.sequence, member, response));
   }
 
@@ -388,17 +394,13 @@ final class GroupDispatcher implements RelaySubscriber {
     return hasEnded ? 0 : members.size() + early.size();
   }
 
-  private Duration lease() {
-    return TopicsConfig.BEAT.multipliedBy(4);
-  }
-
   /** Checks all timeouts. Returns false if this dispatcher has ended. */
   boolean tick() {
     if (!hasEnded && ledger.isStale()) {
       end();
     }
     if (!hasEnded && isOpen) {
-      members.silent(lease()).forEach(this::remove);
+      members.silent(LEASE).forEach(this::remove);
       members.overdue(this::failed);
       if (members.isEmpty()) {
         ledger.write(true, written -> {});

@@ -3,6 +3,7 @@ package io.kringle.pubsub.protocol.group;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -119,7 +120,7 @@ final class GroupLedger {
   }
 
   void create(Consumer<Result<Retention>> created) {
-    context.retain(ledger, RETENTION, created);
+    context.retain(ledger, RETENTION).start(created);
   }
 
   void begin(long after) {
@@ -273,16 +274,9 @@ final class GroupLedger {
   }
 
   void checkInvariants() {
-    if (written > low
-        || done.size() > CommittedOffset.WINDOW
-        || aside.size() > CommittedOffset.MAX_ASIDE) {
-      throw new IllegalStateException(
-          "the consumer group's offsets are inconsistent: the stored offset is "
-              + written
-              + ", all messages up to "
-              + low
-              + " are handled, and the later messages that are handled are "
-              + done);
-    }
+    Invariant.holds(written <= low, "a group's stored offset is ahead of its work", written, low);
+    boolean fits =
+        done.size() <= CommittedOffset.WINDOW && aside.size() <= CommittedOffset.MAX_ASIDE;
+    Invariant.holds(fits, "a group's offset lists too many messages", done, aside);
   }
 }

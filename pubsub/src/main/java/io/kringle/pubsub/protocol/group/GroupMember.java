@@ -5,6 +5,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.GroupName;
@@ -17,7 +18,6 @@ import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.Redirect;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Message;
@@ -25,7 +25,6 @@ import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one consumer of a consumer group, and reports its results to the group's dispatching node.
@@ -51,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class GroupMember implements Membership {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
+
   private static final int RECENT = 1_024;
   private static final int MAX_IN_FLIGHT = 2 * GroupOptions.MAX_CONCURRENCY;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -62,8 +59,7 @@ final class GroupMember implements Membership {
   private final long number;
   private final Member handler;
   private final GroupOptions options;
-  private final Consumer<GroupMember> gone;
-
+  private final Runnable gone;
   private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_FLIGHT);
 
   /** The attempt number, from 1, and the start time of a delivery. */
@@ -75,16 +71,16 @@ final class GroupMember implements Membership {
   /** The rejections in the report in flight, except for messages redelivered here since. */
   private final Set<Long> reportedFailures = new LinkedHashSet<>();
 
-  private final Set<Long> recent = new LinkedHashSet<>();
+  private final Set<Long> recent = BoundedMap.newSet(RECENT);
 
   /** The topic's epochs. All numbers above refer to the latest. */
   private LedgerEpochs epochs = LedgerEpochs.NONE;
 
   private Optional<Peer> dispatcher = Optional.empty();
   private @Nullable Consumer<Result<Membership>> confirmed;
-  private @Nullable Timer timeout;
-  private @Nullable Timer next;
-  private @Nullable Runnable left;
+  private Timer timeout = Timer.NONE;
+  private Timer next = Timer.NONE;
+  private final List<Runnable> onLeft = new ArrayList<>();
   private boolean isReporting;
   private boolean isNews;
   private boolean isLeaving;
@@ -96,7 +92,7 @@ final class GroupMember implements Membership {
       long number,
       Member handler,
       GroupOptions options,
-      Consumer<GroupMember> gone,
+      Runnable gone,
       Consumer<Result<Membership>> confirmed) {
     this.context = context;
     this.name = name;
@@ -109,10 +105,6 @@ final class GroupMember implements Membership {
 
   GroupName name() {
     return name;
-  }
-
-  long number() {
-    return number;
   }
 
   void begin() {
@@ -132,15 +124,9 @@ final class GroupMember implements Membership {
   private void confirm() {
     Consumer<Result<Membership>> waiting = confirmed;
     confirmed = null;
-    stop(timeout);
+    timeout.cancel();
     if (waiting != null) {
       waiting.accept(Result.ok(this));
-    }
-  }
-
-  private static void stop(@Nullable Timer timer) {
-    if (timer != null) {
-      timer.cancel();
     }
   }
 
@@ -205,12 +191,10 @@ final class GroupMember implements Membership {
 
   private void handle(NumberedMessage message, int epoch) {
     long sequence = message.sequence();
-    if (ChunkManifest.isManifest(message.payload())) {
-      ChunkManifest manifest = ChunkManifest.decode(message.payload());
-      context.chunks().read(name.topic(), manifest, result -> handle(sequence, epoch, result));
-    } else {
-      invokeHandler(sequence, epoch, message.payload());
-    }
+    context
+        .chunks()
+        .read(name.topic(), message.payload())
+        .start(result -> handle(sequence, epoch, result));
   }
 
   /** Drops a message that is no longer retained, and rejects one that cannot be read now. */
@@ -239,13 +223,8 @@ final class GroupMember implements Membership {
             }
           });
     } catch (RuntimeException thrown) {
-      context.counters().failing++;
-      LOG.warn(
-          "a member of consumer group {} threw an exception for message {}, which will be"
-              + " redelivered",
-          name,
-          sequence,
-          thrown);
+      String call = "message %d of consumer group '%s', which will be redelivered";
+      context.subscriberFailed(name.topic(), call.formatted(sequence, name.group()), thrown);
       settle(sequence, false);
     }
   }
@@ -271,7 +250,7 @@ final class GroupMember implements Membership {
   }
 
   private void report() {
-    stop(next);
+    next.cancel();
     if (isReporting || hasEnded) {
       return;
     }
@@ -352,11 +331,6 @@ final class GroupMember implements Membership {
         recent.add(sequence);
       }
     }
-    Iterator<Long> oldest = recent.iterator();
-    while (recent.size() > RECENT) {
-      oldest.next();
-      oldest.remove();
-    }
     confirm();
     if (report.leaving() && done.isEmpty()) {
       end();
@@ -366,17 +340,12 @@ final class GroupMember implements Membership {
   /** Returns the messages in flight, and reports the acknowledgements if time permits. */
   @Override
   public void leave(Runnable ended) {
-    Runnable before = left;
-    left =
-        () -> {
-          if (before != null) {
-            before.run();
-          }
-          ended.run();
-        };
     if (hasEnded) {
-      context.later(this::notifyLeft);
-    } else if (!isLeaving) {
+      context.later(ended);
+      return;
+    }
+    onLeft.add(ended);
+    if (!isLeaving) {
       isLeaving = true;
       returned.addAll(inFlight.keySet());
       inFlight.clear();
@@ -388,19 +357,12 @@ final class GroupMember implements Membership {
   private void end() {
     if (!hasEnded) {
       hasEnded = true;
-      stop(next);
-      stop(timeout);
+      next.cancel();
+      timeout.cancel();
       inFlight.clear();
-      gone.accept(this);
-      notifyLeft();
-    }
-  }
-
-  private void notifyLeft() {
-    Runnable callback = left;
-    left = null;
-    if (callback != null) {
-      callback.run();
+      gone.run();
+      onLeft.forEach(Runnable::run);
+      onLeft.clear();
     }
   }
 
@@ -408,12 +370,7 @@ final class GroupMember implements Membership {
     List<Long> all = new ArrayList<>(inFlight.keySet());
     all.addAll(done);
     all.addAll(recent);
-    if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
-      throw new IllegalStateException(
-          name
-              + " has inconsistent lists of in-flight, finished and recent messages (each must be"
-              + " bounded and free of duplicates): "
-              + List.of(inFlight, done, recent));
-    }
+    boolean areDisjoint = new LinkedHashSet<>(all).size() == all.size();
+    Invariant.holds(areDisjoint, "a member has a message twice", name, inFlight, done, recent);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
 import java.util.List;
@@ -169,13 +170,10 @@ final class PendingMessages {
 
   void checkInvariants() {
     for (Pending message : messages.values()) {
-      if (ledger.isDone(message.sequence)
-          || message.holder != null && !message.holder.inFlight().containsKey(message.sequence)) {
-        throw new IllegalStateException(
-            "the consumer group's record of pending message "
-                + message.sequence
-                + " is inconsistent: its acknowledgement state or its assigned consumer is wrong");
-      }
+      long sequence = message.sequence;
+      Invariant.holds(!ledger.isDone(sequence), "a pending message is acknowledged", sequence);
+      boolean isHeld = message.holder == null || message.holder.inFlight().containsKey(sequence);
+      Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
@@ -63,18 +64,14 @@ public final class SharedGroups {
   public void join(
       GroupName name, Member handler, GroupOptions options, Consumer<Result<Membership>> done) {
     if (members.size() >= context.config().maxSubscribers()) {
-      Result<Membership> full =
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              members.size()
-                  + " consumer group members are already on this node, which is the maximum");
-      context.later(() -> done.accept(full));
+      String reason = " consumer group members are already on this node, which is the maximum";
+      context.fail(done, Failure.Kind.OVERLOADED, members.size() + reason);
       return;
     }
     long number = numbers++;
     GroupMember member =
         new GroupMember(
-            context, name, number, handler, options, gone -> members.remove(gone.number()), done);
+            context, name, number, handler, options, () -> members.remove(number), done);
     members.put(number, member);
     member.begin();
   }
@@ -90,26 +87,21 @@ public final class SharedGroups {
     if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {
       responder.reply(new DeliverAck(request.message().sequence()));
     } else {
-      responder.fail(
-          Failure.of(Failure.Kind.REFUSED, "the consumer group member is not on this node"));
+      responder.fail(Failure.Kind.REFUSED, "the consumer group member is not on this node");
     }
   }
 
   private void onReport(Delivery delivery, MemberReport report, Responder responder) {
     Id ledger = report.name().ledger();
+    Optional<Peer> leader = context.otherLeader(ledger);
     if (context.ledgers().leads(ledger)) {
       dispatch(report, responder);
-      return;
-    }
-    Optional<Peer> leader =
-        context.ledgers().leader(ledger).filter(peer -> !context.isSelf(peer.id()));
-    if (leader.isPresent()) {
+    } else if (leader.isPresent()) {
       responder.reply(new Redirect(leader.get()));
     } else {
       responder.fail(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              context.self() + " does not know which node leads consumer group " + report.name()));
+          Failure.Kind.UNAVAILABLE,
+          context.self() + " does not know which node leads consumer group " + report.name());
     }
   }
 
@@ -120,11 +112,10 @@ public final class SharedGroups {
     } else if (dispatchers.size() >= context.config().maxTopics()
         || freeBytes() < bytesOf(MIN_WINDOW)) {
       responder.fail(
-          Failure.of(
-              Failure.Kind.OVERLOADED,
-              context.self()
-                  + " already leads the maximum number of consumer groups for its heap and"
-                  + " limits"));
+          Failure.Kind.OVERLOADED,
+          context.self()
+              + " already leads the maximum number of consumer groups for its heap and"
+              + " limits");
     } else {
       int window = nextWindow();
       reservedBytes += bytesOf(window);
@@ -178,8 +169,6 @@ public final class SharedGroups {
   public void checkInvariants() {
     dispatchers.values().forEach(GroupDispatcher::checkInvariants);
     members.values().forEach(GroupMember::checkInvariants);
-    if (ticking == dispatchers.isEmpty()) {
-      throw new IllegalStateException(dispatchers.size() + " dispatchers, ticking: " + ticking);
-    }
+    Invariant.holds(ticking != dispatchers.isEmpty(), "the dispatchers' timer is wrong", ticking);
   }
 }

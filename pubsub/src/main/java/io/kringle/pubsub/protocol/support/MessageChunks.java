@@ -1,7 +1,9 @@
 package io.kringle.pubsub.protocol.support;
 
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Ledgers;
@@ -11,9 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -42,8 +45,8 @@ public final class MessageChunks {
 
   private final Ledgers ledgers;
   private final Duration timeout;
-  private final Queue<Reading> waiting = new ArrayDeque<>();
-  private final Map<ReadKey, Reading> readings = new LinkedHashMap<>();
+  private final Queue<ReadKey> waiting = new ArrayDeque<>();
+  private final Map<ReadKey, List<Consumer<Result<Optional<Bytes>>>>> readers = new HashMap<>();
   private int publishing;
   private int reading;
 
@@ -69,11 +72,8 @@ public final class MessageChunks {
   public void append(
       String topic, Optional<String> once, Bytes message, Consumer<Result<Ledgers.Appended>> done) {
     if (publishing >= MAX_CONCURRENT_WRITES) {
-      done.accept(
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              publishing
-                  + " large messages are already being published by this node; retry later"));
+      String reason = " large messages are already being published by this node; retry later";
+      done.accept(Result.failed(Failure.Kind.OVERLOADED, publishing + reason));
       return;
     }
     publishing++;
@@ -82,40 +82,28 @@ public final class MessageChunks {
           publishing--;
           done.accept(result);
         };
-    appendFrom(
-        topic,
-        message,
-        List.of(),
-        there -> {
-          if (there instanceof Result.Ok<List<Long>> ok) {
-            Bytes manifest =
-                new ChunkManifest(message.size(), ChunkManifest.checksumOf(message), ok.value())
-                    .encode();
-            ledgers.append(Id.ofKey(topic), once, manifest, timeout, ended);
-          } else {
-            ended.accept(notPublished(((Result.Failed<List<Long>>) there).failure()));
-          }
-        });
+    appendChunks(topic, message, new ArrayList<>())
+        .start(
+            stored -> {
+              if (stored instanceof Result.Ok<ChunkManifest> ok) {
+                ledgers.append(Id.ofKey(topic), once, ok.value().encode(), timeout, ended);
+              } else if (stored instanceof Result.Failed<?> failed) {
+                ended.accept(notPublished(failed.failure()));
+              }
+            });
   }
 
-  private void appendFrom(
-      String topic, Bytes message, List<Long> there, Consumer<Result<List<Long>>> done) {
-    if (there.size() == ChunkManifest.count(message.size())) {
-      done.accept(Result.ok(there));
-      return;
+  private Async<ChunkManifest> appendChunks(String topic, Bytes message, List<Long> stored) {
+    if (stored.size() == ChunkManifest.count(message.size())) {
+      return Async.of(new ChunkManifest(message.size(), ChunkManifest.checksumOf(message), stored));
     }
-    ledgers.append(
-        ledger(topic),
-        ChunkManifest.chunk(message, there.size()),
-        timeout,
-        appended ->
-            appended.proceed(
-                done,
-                chunk -> {
-                  List<Long> more = new ArrayList<>(there);
-                  more.add(chunk.sequence());
-                  appendFrom(topic, message, more, done);
-                }));
+    Bytes chunk = ChunkManifest.chunk(message, stored.size());
+    Async<Ledgers.Appended> append = done -> ledgers.append(ledger(topic), chunk, timeout, done);
+    return append.then(
+        appended -> {
+          stored.add(appended.sequence());
+          return appendChunks(topic, message, stored);
+        });
   }
 
   /** Without a manifest the message does not exist, whatever became of the chunk. */
@@ -129,92 +117,65 @@ public final class MessageChunks {
   }
 
   /**
-   * Reassembles a message. Concurrent requests for the same message share one read.
-   *
-   * @param done receives the message, or empty if a chunk is no longer retained
+   * Returns the message for which an item of the topic stands: the item itself at once, unless it
+   * is a manifest. Concurrent requests for the same message share one read. The result is empty if
+   * a chunk is no longer retained.
    */
-  public void read(String topic, ChunkManifest manifest, Consumer<Result<Optional<Bytes>>> done) {
-    ReadKey key = new ReadKey(ledger(topic), manifest);
-    Reading known = readings.get(key);
-    if (known != null) {
-      known.readers.add(done);
-      return;
+  public Async<Optional<Bytes>> read(String topic, Bytes item) {
+    return ChunkManifest.isManifest(item)
+        ? done -> read(new ReadKey(ledger(topic), ChunkManifest.decode(item)), done)
+        : Async.of(Optional.of(item));
+  }
+
+  private void read(ReadKey key, Consumer<Result<Optional<Bytes>>> done) {
+    if (!readers.containsKey(key)) {
+      waiting.add(key);
     }
-    Reading begun = new Reading(key);
-    begun.readers.add(done);
-    readings.put(key, begun);
-    waiting.add(begun);
+    readers.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
     next();
   }
 
   private void next() {
     while (reading < MAX_CONCURRENT_READS && !waiting.isEmpty()) {
       reading++;
-      waiting.remove().readOn();
+      ReadKey key = waiting.remove();
+      readChunks(key, ByteBuffer.allocate(key.manifest().size()), 0)
+          .start(whole -> end(key, whole));
     }
   }
 
-  private final class Reading {
-    private final ReadKey key;
-    private final List<Consumer<Result<Optional<Bytes>>>> readers = new ArrayList<>();
-    private ByteBuffer message = ByteBuffer.allocate(0);
-    private int chunks;
-
-    private Reading(ReadKey key) {
-      this.key = key;
+  /** Appends the chunks from {@code number} on to the message. */
+  private Async<Optional<Bytes>> readChunks(ReadKey key, ByteBuffer message, int number) {
+    ChunkManifest manifest = key.manifest();
+    if (number == manifest.chunks().size()) {
+      Bytes whole = Bytes.of(message.array());
+      boolean isSame = ChunkManifest.checksumOf(whole) == manifest.checksum();
+      return Async.of(isSame ? Optional.of(whole) : Optional.empty());
     }
+    long chunk = manifest.chunks().get(number);
+    Async<Ledgers.Page> read = done -> ledgers.read(key.ledger(), chunk - 1, timeout, done);
+    return read.then(
+        page -> {
+          List<Ledgers.Item> items = page.items();
+          boolean isKept =
+              !items.isEmpty()
+                  && items.get(0).sequence() == chunk
+                  && items.get(0).payload().size() == manifest.chunkBytes(number);
+          return isKept
+              ? readChunks(key, message.put(items.get(0).payload().array()), number + 1)
+              : Async.of(Optional.empty());
+        });
+  }
 
-    private void readOn() {
-      if (chunks == 0) {
-        message = ByteBuffer.allocate(key.manifest().size());
-      }
-      long chunk = key.manifest().chunks().get(chunks);
-      ledgers.read(key.ledger(), chunk - 1, timeout, page -> read(chunk, page));
-    }
-
-    private void read(long chunk, Result<Ledgers.Page> result) {
-      if (result instanceof Result.Failed<Ledgers.Page> failed) {
-        end(Result.failed(failed.failure()));
-        return;
-      }
-      List<Ledgers.Item> items = ((Result.Ok<Ledgers.Page>) result).value().items();
-      boolean isKept =
-          !items.isEmpty()
-              && items.get(0).sequence() == chunk
-              && items.get(0).payload().size() == key.manifest().chunkBytes(chunks);
-      if (!isKept) {
-        end(Result.ok(Optional.empty()));
-        return;
-      }
-      message.put(items.get(0).payload().array());
-      chunks++;
-      if (chunks < key.manifest().chunks().size()) {
-        readOn();
-      } else {
-        Bytes whole = Bytes.of(message.array());
-        boolean isSame = ChunkManifest.checksumOf(whole) == key.manifest().checksum();
-        end(Result.ok(isSame ? Optional.of(whole) : Optional.empty()));
-      }
-    }
-
-    private void end(Result<Optional<Bytes>> result) {
-      reading--;
-      readings.remove(key);
-      readers.forEach(reader -> reader.accept(result));
-      next();
-    }
+  private void end(ReadKey key, Result<Optional<Bytes>> result) {
+    reading--;
+    Objects.requireNonNull(readers.remove(key)).forEach(reader -> reader.accept(result));
+    next();
   }
 
   public void checkInvariants() {
-    if (publishing > MAX_CONCURRENT_WRITES
-        || reading > MAX_CONCURRENT_READS
-        || waiting.size() > readings.size()) {
-      throw new IllegalStateException(
-          "the number of large messages being transferred in chunks is out of bounds: "
-              + publishing
-              + " are being written and "
-              + reading
-              + " are being read");
-    }
+    boolean fits = publishing <= MAX_CONCURRENT_WRITES && reading <= MAX_CONCURRENT_READS;
+    Invariant.holds(fits, "too many large messages are in transit", publishing, reading);
+    Invariant.holds(waiting.size() <= readers.size(), "a read waits without a reader");
   }
 }

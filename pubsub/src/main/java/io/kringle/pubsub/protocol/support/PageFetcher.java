@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.support;
 
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
@@ -69,13 +70,7 @@ public final class PageFetcher {
   }
 
   public void checkInvariants() {
-    if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
-      throw new IllegalStateException(
-          "the counters for reads of stored topic messages are out of bounds: "
-              + kept
-              + " bytes are buffered and "
-              + inFlight
-              + " reads are in flight");
-    }
+    boolean fits = kept >= 0 && kept <= MAX_BUFFERED_BYTES && inFlight <= MAX_IN_FLIGHT;
+    Invariant.holds(fits, "the reads of stored messages are out of bounds", kept, inFlight);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.support;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.MessageId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -81,13 +82,8 @@ public final class SeenMessages<V> {
   }
 
   public void checkInvariants() {
-    if (entries.size() > capacity || byEnd.size() != entries.size()) {
-      throw new IllegalStateException(
-          entries.size()
-              + " message ids are stored for duplicate detection, but "
-              + byEnd.size()
-              + " are scheduled to expire; the counts must be equal and within the capacity");
-    }
+    Invariant.holds(entries.size() <= capacity, "too many message ids are stored", entries.size());
+    Invariant.holds(byEnd.size() == entries.size(), "not each stored message id expires once");
   }
 
   private record Entry<V>(MessageId id, V value, long end, long serial) {

@@ -1,7 +1,9 @@
 package io.kringle.pubsub.protocol.support;
 
 import io.kringle.Retention;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicsConfig;
@@ -12,7 +14,10 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The dependencies shared by all topic components of a node. */
 public record TopicsContext(
@@ -26,6 +31,7 @@ public record TopicsContext(
     MessageChunks chunks,
     ChildSender children,
     CachedPayloads payloads) {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicsContext.class);
 
   public Peer self() {
     return ring.self();
@@ -43,19 +49,35 @@ public record TopicsContext(
     world.after(Duration.ZERO, callback);
   }
 
+  /** Fails an operation in a later step. */
+  public <T> void fail(Consumer<Result<T>> done, Failure.Kind kind, String message) {
+    later(() -> done.accept(Result.failed(kind, message)));
+  }
+
+  /** Returns the leader of a ledger, if it is known and is not this node. */
+  public Optional<Peer> otherLeader(Id ledger) {
+    return ledgers.leader(ledger).filter(peer -> !isSelf(peer.id()));
+  }
+
+  /** Counts and logs an exception of a subscriber; {@code call} says what it was handling. */
+  public void subscriberFailed(String topic, String call, RuntimeException thrown) {
+    counters.failing++;
+    LOG.warn("a subscriber of {} threw an exception for {}", topic, call, thrown);
+  }
+
   public Duration ledgerTimeout() {
     return config.publishTimeout();
   }
 
-  public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
-    ledgers.read(ledger, after, ledgerTimeout(), done);
+  public Async<Ledgers.Page> read(Id ledger, long after) {
+    return done -> ledgers.read(ledger, after, ledgerTimeout(), done);
   }
 
-  public void append(Id ledger, Bytes item, Consumer<Result<Ledgers.Appended>> done) {
-    ledgers.append(ledger, item, ledgerTimeout(), done);
+  public Async<Ledgers.Appended> append(Id ledger, Bytes item) {
+    return done -> ledgers.append(ledger, item, ledgerTimeout(), done);
   }
 
-  public void retain(Id ledger, Retention retention, Consumer<Result<Retention>> done) {
-    ledgers.retain(ledger, retention, ledgerTimeout(), done);
+  public Async<Retention> retain(Id ledger, Retention retention) {
+    return done -> ledgers.retain(ledger, retention, ledgerTimeout(), done);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -106,12 +107,9 @@ public final class Children {
   }
 
   void checkInvariants() {
-    if (members().size() > context.config().fanOut() || contains(context.self().id())) {
-      throw new IllegalStateException(
-          "this node's children in a topic's delivery tree must be within the fan-out limit and"
-              + " exclude the node itself, but are "
-              + children.keySet());
-    }
+    boolean fits = members().size() <= context.config().fanOut();
+    Invariant.holds(fits, "a node's children exceed the fan-out", children.keySet());
+    Invariant.holds(!contains(context.self().id()), "a node is its own child");
   }
 
   private static final class Child {
@@ -122,11 +120,6 @@ public final class Children {
 
     private Child(Peer peer) {
       this.peer = peer;
-    }
-
-    @Override
-    public String toString() {
-      return peer + " with " + below;
     }
   }
 }

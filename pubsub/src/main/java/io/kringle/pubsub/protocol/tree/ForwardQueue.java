@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -64,13 +65,6 @@ final class ForwardQueue {
   }
 
   void checkInvariants() {
-    if (!waiting.isEmpty()) {
-      throw new IllegalStateException(
-          topic
-              + ": "
-              + waiting.size()
-              + " messages are still queued, but should already have been forwarded towards the"
-              + " subscribers");
-    }
+    Invariant.holds(waiting.isEmpty(), "messages were not forwarded", topic, waiting.size());
   }
 }

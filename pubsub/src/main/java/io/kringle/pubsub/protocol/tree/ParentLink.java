@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Invariant;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
@@ -165,20 +166,9 @@ final class ParentLink {
   }
 
   void checkInvariants() {
-    if (parent != null && (context.isSelf(parent.id()) || path.isEmpty() || isJoining())) {
-      throw new IllegalStateException(
-          topic
-              + " has an inconsistent link to its parent "
-              + parent
-              + " in the topic's delivery tree; the path to the root is "
-              + path);
-    }
-    if (path.contains(context.self().id())) {
-      throw new IllegalStateException(
-          topic
-              + ": the topic's delivery tree has a cycle, because "
-              + context.self()
-              + " is its own ancestor");
-    }
+    boolean isSound =
+        parent == null || !context.isSelf(parent.id()) && !path.isEmpty() && !isJoining();
+    Invariant.holds(isSound, "the link to a parent is inconsistent", topic, path);
+    Invariant.holds(!path.contains(context.self().id()), "a tree has a cycle", topic, path);
   }
 }

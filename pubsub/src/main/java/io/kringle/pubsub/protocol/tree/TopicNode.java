@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
@@ -346,18 +347,8 @@ public final class TopicNode {
     subscribers.checkInvariants();
     up.checkInvariants();
     flow.checkInvariants();
-    if (isRoot && (up.isConnected() || up.isJoining())) {
-      throw new IllegalStateException(
-          name
-              + ": this node is the root of the topic's delivery tree, but is also attached to a"
-              + " parent");
-    }
+    Invariant.holds(!isRoot || !up.isConnected() && !up.isJoining(), "a root has a parent", name);
     Peer parent = up.parent();
-    if (parent != null && children.contains(parent.id())) {
-      throw new IllegalStateException(
-          parent
-              + " is both the parent and a child of this node in the delivery tree of topic "
-              + name);
-    }
+    Invariant.holds(parent == null || !children.contains(parent.id()), "a parent is a child", name);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -95,9 +96,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
 
   @Override
   public void departed(Peer peer, boolean inherited) {
-    for (TopicNode topic : all()) {
-      topic.departed(peer);
-    }
+    all().forEach(topic -> topic.departed(peer));
   }
 
   @Override
@@ -120,10 +119,8 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
 
   public void checkInvariants() {
     topics.values().forEach(TopicNode::checkInvariants);
-    if (topics.size() > context.config().maxTopics()
-        || ticking == topics.isEmpty()
-        || byKey.size() != topics.size()) {
-      throw new IllegalStateException(topics.size() + " topics, ticking: " + ticking);
-    }
+    boolean fits = topics.size() <= context.config().maxTopics() && byKey.size() == topics.size();
+    Invariant.holds(fits, "topics are too many, or miscounted", topics.size(), byKey.size());
+    Invariant.holds(ticking != topics.isEmpty(), "the topics' timer is wrong", ticking);
   }
 }

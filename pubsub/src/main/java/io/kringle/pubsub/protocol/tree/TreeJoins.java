@@ -14,14 +14,7 @@ import java.util.Optional;
  * Handles requests to join a topic's multicast tree on their route to the tree's root. The first
  * node on the route adopts the joining node as a child.
  */
-public final class TreeJoins {
-  private final TopicsContext context;
-  private final TopicTable topics;
-
-  public TreeJoins(TopicsContext context, TopicTable topics) {
-    this.context = context;
-    this.topics = topics;
-  }
+public record TreeJoins(TopicsContext context, TopicTable topics) {
 
   public void serve(Routing routing) {
     routing.onForward(JoinTree.class, this::joinPasses);
@@ -37,7 +30,7 @@ public final class TreeJoins {
   private void arrived(JoinTree join) {
     Id key = Id.ofKey(join.topic());
     boolean isElsewhere = !context.ledgers().leads(key);
-    Optional<Peer> root = context.ledgers().leader(key).filter(peer -> !context.isSelf(peer.id()));
+    Optional<Peer> root = context.otherLeader(key);
     if (isElsewhere && root.isPresent()) {
       context.world().send(root.get(), new Adopt(join, 0));
     } else {

@@ -1,0 +1,145 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.TopicOperations;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a handler of the application to a topic, as a subscriber or as a member of a group, and
+ * connects it again after a restart of the node.
+ */
+abstract class LiveConsumer {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveConsumer.class);
+
+  final CallQueue calls;
+  final String topic;
+  final TopicHandler handler;
+
+  /** Runs the handler's calls in order, including those of a previous stack. */
+  final Executor lane;
+
+  private final LiveTopics topics;
+  private final String name;
+  private volatile @Nullable Connection current;
+  private volatile boolean closed;
+
+  /** The subscription or the membership on one stack. */
+  interface Connection {
+    void close(Runnable done);
+  }
+
+  LiveConsumer(LiveTopics topics, String topic, TopicHandler handler, String name) {
+    this.topics = topics;
+    this.calls = topics.calls();
+    this.topic = topic;
+    this.handler = handler;
+    this.name = name;
+    this.lane = topics.handlers().inOrder(name);
+  }
+
+  /** Subscribes or joins, in a step of the node. */
+  abstract void connect(ProtocolStack stack, Consumer<Result<Connection>> done);
+
+  /** Returns whether the node must close this consumer before it stops. */
+  abstract boolean commitsOnClose();
+
+  final KringleFuture<Void> open() {
+    return connect().thenRun(() -> topics.consumers().add(this));
+  }
+
+  private KringleFuture<Void> connect() {
+    return calls.<Connection>ask(this::connect).thenAccept(this::connected);
+  }
+
+  private void connected(Connection connection) {
+    current = connection;
+    if (closed) {
+      var unused = disconnect();
+    }
+  }
+
+  /** Connects on a new stack. This may take a while, because the node must find its ring first. */
+  final void reopen() {
+    connect()
+        .whenComplete(
+            (connected, failure) -> {
+              if (failure != null) {
+                notReopened(ApiFailures.of(failure));
+              }
+            });
+  }
+
+  /** If the new stack has failed too, the next one connects. */
+  private void notReopened(KringleException failure) {
+    LOG.warn("cannot resume {}: {}", name, failure.getMessage());
+    KringleException.Kind kind = failure.kind();
+    if (kind == KringleException.Kind.TIMEOUT && !closed) {
+      reopen();
+    } else if (kind != KringleException.Kind.OUTCOME_UNKNOWN && !closed) {
+      end(failure);
+    }
+  }
+
+  /** Notifies the handler of the end, after the messages that are already queued. */
+  final void end(KringleException reason) {
+    topics.consumers().remove(this);
+    lane.execute(
+        () -> {
+          closed = true;
+          handler.ended(reason);
+        });
+  }
+
+  final KringleFuture<Void> disconnect() {
+    closed = true;
+    topics.consumers().remove(this);
+    Connection ending = current;
+    current = null;
+    return ending == null
+        ? calls.expose(CompletableFuture.completedFuture(null))
+        : calls
+            .<Boolean>cleanUp((stack, done) -> ending.close(() -> done.accept(Result.ok(true))))
+            .thenApply(ended -> null);
+  }
+
+  /** Calls the handler on its lane; {@code handled} learns whether it took the message. */
+  final void handle(TopicOperations.Event event, Consumer<Boolean> handled) {
+    if (closed) {
+      handled.accept(false);
+      return;
+    }
+    BiConsumer<Object, Throwable> done =
+        (value, failure) -> {
+          if (failure != null) {
+            logFailure(failure);
+          }
+          handled.accept(failure == null);
+        };
+    Handlers.call(
+        () -> Handlers.stageOf(() -> handler.accept(message(event))).whenComplete(done),
+        error -> handled.accept(false));
+  }
+
+  final void logFailure(Throwable thrown) {
+    topics.handlers().failed(name, thrown);
+  }
+
+  static TopicMessage message(TopicOperations.Event event) {
+    return new TopicMessage(
+        event.topic(), event.sequence(), event.payload().array(), event.delivery());
+  }
+}
