@@ -1,6 +1,7 @@
 package io.kringle.cli.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.DeletedPage;
 import io.kringle.DurationText;
 import io.kringle.ScanOptions;
 import io.kringle.cli.client.ClientOptions;
@@ -147,8 +148,8 @@ public final class StoreCommands {
                       .addTo(client.delete(StorePaths.RECORDS))
                       .param("prefix", start)
                       .param("limit", ScanOptions.MAX_LIMIT),
-              StoreJson.Deleted.class,
-              StoreJson.Deleted::next)
+              DeletedPage.class,
+              DeletedPage::next)
           .noTimeout()
           .forEach(page -> progress.accept(deleted.addAndGet(page.deleted())));
     } finally {
@@ -157,7 +158,7 @@ public final class StoreCommands {
       }
     }
     node.print(
-        new StoreJson.Deleted(deleted.get(), Optional.empty()),
+        new DeletedPage(deleted.get(), Optional.empty()),
         "deleted " + Plural.of(deleted.get(), "key"));
   }
 

@@ -123,15 +123,9 @@ final class BatchHandler {
       }
       byte[] value = RequestJson.bytes(item, json.value(), json.base64());
       Optional<Duration> ttl = json.ttl().map(text -> ttl(item, text));
-      return new Step(
-          key,
-          Optional.of(
-              new StoreWrite(
-                  key,
-                  Optional.of(value),
-                  condition.orElse(WriteCondition.NONE),
-                  ttl,
-                  json.contentType())));
+      WriteCondition when = condition.orElse(WriteCondition.NONE);
+      StoreWrite put = new StoreWrite(key, Optional.of(value), when, ttl, json.contentType());
+      return new Step(key, Optional.of(put));
     }
     if (json.value().or(json::base64).or(json::ttl).or(json::contentType).isPresent()) {
       throw badRequest(item + ": value, base64, ttl and contentType apply only to 'put'");

@@ -58,7 +58,7 @@ final class PrefixHandlers {
             : store
                 .deleteByPrefix(options.prefix())
                 .thenApply(all -> new DeletedPage(all, Optional.empty()));
-    return ok(done.thenApply(page -> new StoreJson.Deleted(page.deleted(), page.next())));
+    return ok(done);
   }
 
   private static ScanOptions options(Parameters query) {

@@ -38,9 +38,6 @@ public final class StoreJson {
   /** The response of {@code GET /v1/kv:count}. */
   public record Count(long count) {}
 
-  /** The response of {@code DELETE /v1/kv}; {@code next} is the cursor of the next page. */
-  public record Deleted(long deleted, Optional<String> next) {}
-
   /** The response of {@code POST /v1/counters/{key}}. */
   public record Counter(String key, long value) {}
 

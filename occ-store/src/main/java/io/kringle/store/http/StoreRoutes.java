@@ -11,6 +11,7 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
+import io.kringle.DeletedPage;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
@@ -74,7 +75,7 @@ public final class StoreRoutes implements RouteProvider {
             .headers(FENCING_TOKEN)
             .longRunning()
             .audited()
-            .returns(StoreJson.Deleted.class)
+            .returns(DeletedPage.class)
             .to(PrefixHandlers::delete));
   }
 

@@ -1,37 +1,30 @@
 package io.kringle.store.protocol;
 
-import io.kringle.ScanOptions;
+import io.kringle.StoreEntry;
 import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStatus;
-import io.kringle.replication.Records;
-import io.kringle.replication.Watch;
-import io.kringle.replication.WatchListener;
-import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Arc;
 import io.kringle.store.StoreConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The internal, callback-based API of the key-value store. A key is 1 to 1 024 bytes of UTF-8, and
- * a value at most {@link StoreConfig#maxValueBytes}. Methods are called within a step of the node,
- * and each callback runs exactly once, within a step.
+ * The internal, callback-based reads and writes of the key-value store, which a {@link NearCache}
+ * may serve. A key is 1 to 1 024 bytes of UTF-8, and a value at most {@link
+ * StoreConfig#maxValueBytes}. Methods are called within a step of the node, and each callback runs
+ * exactly once, within a step.
  */
 public interface KeyValues {
 
   /** Reads a key linearizably. */
   void get(String key, Consumer<Result<Entry>> done);
-
-  /** Reads a key from any replica, without a majority. The result may be stale. */
-  void getStale(String key, Consumer<Result<Entry>> done);
 
   /**
    * Reads many keys, each like {@link #get}; the result is not a snapshot. Sends one request per
@@ -102,26 +95,6 @@ public interface KeyValues {
   void update(
       String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
 
-  /**
-   * Reads one page of the keys that have a value, in key order. A key that has a value throughout
-   * the scan is returned once, however the ring changes.
-   *
-   * @param keysOnly whether each entry has a value of zero bytes in place of its own
-   * @param skipped the ids to leave out
-   */
-  void scan(ScanOptions options, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done);
-
-  /** Counts the keys that a complete scan of a prefix would return. */
-  void count(String prefix, Consumer<Result<Long>> done);
-
-  /**
-   * Watches a key or a prefix: reports the current state and then the changes. See {@link
-   * Records#watch} for guarantees and limits. Fails with {@code OVERLOADED} or {@code INVALID}.
-   */
-  Result<Watch> watch(WatchTarget what, WatchListener listener);
-
-  void locate(String key, Consumer<Result<ArcStatus>> done);
-
   /** Computes a new value from the current one. May run several times, and must not block. */
   @FunctionalInterface
   interface Resolver {
@@ -173,18 +146,17 @@ public interface KeyValues {
       this(key, version, value, Optional.empty(), Optional.empty(), 0);
     }
 
+    /** Returns this entry as the Java API presents it. */
+    public StoreEntry toStoreEntry() {
+      OptionalLong token = fence > 0 ? OptionalLong.of(fence) : OptionalLong.empty();
+      return new StoreEntry(key, version, value.map(Bytes::array), contentType, timeToLive, token);
+    }
+
     /** Returns this entry as of a later time. The time to live does not fall below 1 ms. */
     Entry after(Duration elapsed) {
       Optional<Duration> left =
           timeToLive.map(time -> Duration.ofMillis(Math.max(1, time.minus(elapsed).toMillis())));
       return new Entry(key, version, value, contentType, left, fence);
-    }
-  }
-
-  /** One page of a scan; {@code next} is the cursor, and is empty on the last page. */
-  record Page(List<Entry> entries, Optional<String> next) {
-    public Page {
-      entries = List.copyOf(entries);
     }
   }
 

@@ -1,9 +1,7 @@
 package io.kringle.store.protocol;
 
 import io.kringle.NearCacheOptions;
-import io.kringle.ScanOptions;
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
@@ -41,7 +39,7 @@ public final class NearCache implements KeyValues {
   private static final long WATCH_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final World world;
-  private final KeyValues store;
+  private final Store store;
   private final NearCacheOptions options;
   private final CachedEntries entries;
 
@@ -59,7 +57,7 @@ public final class NearCache implements KeyValues {
     boolean isVoid;
   }
 
-  public NearCache(World world, KeyValues store, NearCacheOptions options) {
+  public NearCache(World world, Store store, NearCacheOptions options) {
     this.world = world;
     this.store = store;
     this.options = options;
@@ -128,19 +126,20 @@ public final class NearCache implements KeyValues {
   @Override
   public void getAll(List<String> keys, Consumer<Result<List<Result<Entry>>>> done) {
     ensureWatch();
-    new BatchResults<String, Entry>(keys, key -> held(key).map(Result::ok))
-        .ask(
-            world,
-            (missing, answered) -> {
-              List<Consumer<Optional<Entry>>> ends = missing.stream().map(this::begin).toList();
-              store.getAll(
-                  missing,
-                  read -> {
-                    end(ends, read, i -> Optional::of);
-                    answered.accept(read);
-                  });
-            },
-            done);
+    BatchResults.<String, Entry>merge(
+        world,
+        keys,
+        key -> held(key).map(Result::ok),
+        (missing, answered) -> {
+          List<Consumer<Optional<Entry>>> ends = missing.stream().map(this::begin).toList();
+          store.getAll(
+              missing,
+              read -> {
+                end(ends, read, i -> Optional::of);
+                answered.accept(read);
+              });
+        },
+        done);
   }
 
   @Override
@@ -160,13 +159,10 @@ public final class NearCache implements KeyValues {
       List<Consumer<Optional<Entry>>> ends,
       Result<List<Result<T>>> outcome,
       IntFunction<Function<T, Optional<Entry>>> meaning) {
-    List<Result<T>> outcomes = outcome.fold(all -> all, failure -> List.of());
     for (int i = 0; i < ends.size(); i++) {
-      ends.get(i)
-          .accept(
-              i < outcomes.size()
-                  ? outcomes.get(i).fold(meaning.apply(i), failure -> Optional.empty())
-                  : Optional.empty());
+      int index = i;
+      Result<T> one = outcome.then(all -> all.get(index));
+      ends.get(i).accept(one.fold(meaning.apply(i), failure -> Optional.empty()));
     }
   }
 
@@ -240,32 +236,6 @@ public final class NearCache implements KeyValues {
     if (isWatched && isNewest && !some.isVoid && !isHeld) {
       entries.put(entry);
     }
-  }
-
-  @Override
-  public void getStale(String key, Consumer<Result<Entry>> done) {
-    store.getStale(key, done);
-  }
-
-  @Override
-  public void scan(
-      ScanOptions page, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done) {
-    store.scan(page, keysOnly, skipped, done);
-  }
-
-  @Override
-  public void count(String prefix, Consumer<Result<Long>> done) {
-    store.count(prefix, done);
-  }
-
-  @Override
-  public Result<Watch> watch(WatchTarget what, WatchListener listener) {
-    return store.watch(what, listener);
-  }
-
-  @Override
-  public void locate(String key, Consumer<Result<ArcStatus>> done) {
-    store.locate(key, done);
   }
 
   public long count() {

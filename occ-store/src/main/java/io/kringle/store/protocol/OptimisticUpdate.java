@@ -40,6 +40,11 @@ final class OptimisticUpdate {
    */
   private static final int IMMEDIATE_RETRIES = 4;
 
+  /** The mean delay after the first conflict. It is jittered, and doubles up to the maximum. */
+  private static final Duration BACK_OFF = Duration.ofMillis(2);
+
+  private static final Duration MAX_BACK_OFF = Duration.ofMillis(200);
+
   private final Store store;
   private final String key;
   private final AsyncResolver resolver;
@@ -51,7 +56,7 @@ final class OptimisticUpdate {
   private int attempts;
   private boolean isQueued;
   private long arrival;
-  private Timer queueTimeout = () -> {};
+  private Timer queueTimeout = Timer.NONE;
   private Optional<Known> known = Optional.empty();
 
   /**
@@ -75,7 +80,7 @@ final class OptimisticUpdate {
     this.resolver = resolver;
     this.options = options;
     this.done = done;
-    this.backOff = new BackOff(options.backOff(), options.maxBackOff(), store.world.random());
+    this.backOff = new BackOff(BACK_OFF, MAX_BACK_OFF, store.world.random());
     this.startedAt = store.world.now();
   }
 
@@ -91,14 +96,10 @@ final class OptimisticUpdate {
   }
 
   private void waitedTooLong() {
-    fail(
-        Failure.of(
-            Failure.Kind.UNAVAILABLE,
-            "the update of "
-                + Names.abbreviate(key)
-                + " waited for "
-                + wholeTimeout()
-                + " behind other updates of that key; update it less often, or use increment"));
+    String reason =
+        "the update of %s waited for %s behind other updates of that key; update it"
+            + " less often, or use increment";
+    fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), wholeTimeout()));
   }
 
   private void dequeue() {
@@ -144,7 +145,7 @@ final class OptimisticUpdate {
   private final class Resolving implements Consumer<Result<Update<Bytes>>> {
     private final Entry current;
     private boolean over;
-    private Optional<Timer> late = Optional.empty();
+    private Timer late = Timer.NONE;
 
     Resolving(Entry current) {
       this.current = current;
@@ -154,24 +155,19 @@ final class OptimisticUpdate {
     void await() {
       if (!over) {
         Duration turn = BackOff.grow(RESOLVER_TURN, attempts, timeLeft());
-        late = Optional.of(store.world.after(turn, this::slow));
+        late = store.world.after(turn, this::slow);
       }
     }
 
     private void slow() {
       dequeue();
-      late = Optional.of(store.world.after(timeLeft(), this::late));
+      late = store.world.after(timeLeft(), this::late);
     }
 
     private void late() {
       over = true;
-      fail(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "the update function for "
-                  + Names.abbreviate(key)
-                  + " took more than "
-                  + wholeTimeout()));
+      String reason = "the update function for " + name() + " took more than " + wholeTimeout();
+      fail(Failure.Kind.UNAVAILABLE, reason);
     }
 
     @Override
@@ -180,13 +176,10 @@ final class OptimisticUpdate {
         return;
       }
       over = true;
-      late.ifPresent(Timer::cancel);
+      late.cancel();
       if (resolved instanceof Result.Failed<Update<Bytes>> failed) {
         Failure failure = failed.failure();
-        fail(
-            Failure.of(
-                failure.kind(),
-                "the update function for " + Names.abbreviate(key) + " " + failure.message()));
+        fail(failure.kind(), "the update function for " + name() + " " + failure.message());
       } else if (resolved instanceof Result.Ok<Update<Bytes>> ok) {
         resolved(current, ok.value());
       }
@@ -199,7 +192,9 @@ final class OptimisticUpdate {
       return;
     }
     Write write = writeFor(current, update).guardedBy(options.token());
-    store.limits.ofWrite(write).ifPresentOrElse(this::fail, () -> send(write));
+    store
+        .violation(write)
+        .ifPresentOrElse(failure -> finish(Result.failed(failure)), () -> send(write));
   }
 
   private void send(Write write) {
@@ -211,21 +206,17 @@ final class OptimisticUpdate {
         new UpdateAttempt(attempts, store.queues.hasWaiting(key)),
         store.timeout,
         result ->
-            result.proceed(
-                this::finish,
-                outcome -> {
-                  if (outcome.write() instanceof WriteOutcome.Written written) {
-                    from.entry()
-                        .proceed(
-                            this::finish,
-                            previous -> onWritten(from, previous, write, written.version()));
-                  } else {
-                    onConflict(
-                        outcome
-                            .current()
-                            .map(found -> learn(Result.ok(Store.entry(key, found)), arrivals)));
-                  }
-                }));
+            result.proceed(this::finish, outcome -> onOutcome(from, write, outcome, arrivals)));
+  }
+
+  private void onOutcome(Known from, Write write, UpdateAttempt.Outcome outcome, long arrivals) {
+    if (outcome.write() instanceof WriteOutcome.Written written) {
+      from.entry()
+          .proceed(this::finish, previous -> onWritten(from, previous, write, written.version()));
+    } else {
+      onConflict(
+          outcome.current().map(found -> learn(Result.ok(Store.entry(key, found)), arrivals)));
+    }
   }
 
   /**
@@ -293,23 +284,11 @@ final class OptimisticUpdate {
     Duration pause = backOff.next();
     Duration wait = isImmediate ? Duration.ZERO : pause;
     if (attempts == options.attempts()) {
-      fail(
-          Failure.of(
-              Failure.Kind.RETRIES_EXHAUSTED,
-              "retries exhausted: "
-                  + attempts
-                  + " attempts to update "
-                  + Names.abbreviate(key)
-                  + " conflicted with other writes"));
+      String reason = "retries exhausted: %d attempts to update %s conflicted with other writes";
+      fail(Failure.Kind.RETRIES_EXHAUSTED, reason.formatted(attempts, name()));
     } else if (elapsed().plus(wait).compareTo(wholeTimeout()) >= 0) {
-      fail(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              "the update of "
-                  + Names.abbreviate(key)
-                  + " conflicted with other writes for "
-                  + elapsed().toMillis()
-                  + " ms"));
+      String reason = "the update of %s conflicted with other writes for %d ms";
+      fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), elapsed().toMillis()));
     } else if (!isQueued) {
       enqueue();
     } else if (isImmediate) {
@@ -336,8 +315,12 @@ final class OptimisticUpdate {
     return store.timeout.multipliedBy(Store.UPDATE_TIMEOUTS);
   }
 
-  private void fail(Failure failure) {
-    finish(Result.failed(failure));
+  private String name() {
+    return Names.abbreviate(key);
+  }
+
+  private void fail(Failure.Kind kind, String message) {
+    finish(Result.failed(kind, message));
   }
 
   private void finish(Result<Updated> result) {

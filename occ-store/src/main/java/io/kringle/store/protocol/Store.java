@@ -1,10 +1,15 @@
 package io.kringle.store.protocol;
 
+import io.kringle.IdRange;
+import io.kringle.Names;
 import io.kringle.ScanOptions;
+import io.kringle.StoreEntry;
+import io.kringle.StorePage;
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
@@ -43,7 +48,7 @@ public final class Store implements KeyValues {
   final World world;
   final Records records;
   final Duration timeout;
-  final StoreLimits limits;
+  private final int maxValueBytes;
   final UpdateQueues queues = new UpdateQueues();
   final DeferredCalls later;
 
@@ -54,7 +59,7 @@ public final class Store implements KeyValues {
     this.records = records;
     this.later = new DeferredCalls(world);
     this.timeout = config.timeout();
-    this.limits = new StoreLimits(config);
+    this.maxValueBytes = config.maxValueBytes();
   }
 
   @Override
@@ -62,16 +67,29 @@ public final class Store implements KeyValues {
     records.read(key, timeout, read -> done.accept(read.map(found -> entry(key, found))));
   }
 
-  @Override
+  /** Reads a key from any replica, without a majority. The result may be stale. */
   public void getStale(String key, Consumer<Result<Entry>> done) {
     records.readStale(key, timeout, read -> done.accept(read.map(found -> entry(key, found))));
   }
 
   @Override
   public void put(Write write, Consumer<Result<WriteOutcome>> done) {
-    if (passes(limits.ofWrite(write), done)) {
-      records.write(write, timeout, done);
+    violation(write)
+        .ifPresentOrElse(failure -> fail(done, failure), () -> records.write(write, timeout, done));
+  }
+
+  /** Checks the value and the condition of a write. {@link Records} checks everything else. */
+  Optional<Failure> violation(Write write) {
+    int size = write.value().map(Bytes::size).orElse(0);
+    if (size > maxValueBytes) {
+      String reason =
+          "the value for %s has %d bytes; the maximum is %d"
+              .formatted(Names.abbreviate(write.key()), size, maxValueBytes);
+      return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason));
     }
+    return write.condition() instanceof WriteCondition.AtVersion at && at.version() < 0
+        ? Optional.of(invalid("a version must be at least 0, was " + at.version()))
+        : Optional.empty();
   }
 
   @Override
@@ -90,34 +108,46 @@ public final class Store implements KeyValues {
 
   @Override
   public void writeAll(List<Write> writes, Consumer<Result<List<Result<WriteOutcome>>>> done) {
-    new BatchResults<Write, WriteOutcome>(
-            writes, write -> limits.ofWrite(write).map(Result::failed))
-        .ask(world, (sound, answered) -> records.writeAll(sound, timeout, answered), done);
+    BatchResults.<Write, WriteOutcome>merge(
+        world,
+        writes,
+        write -> violation(write).map(Result::failed),
+        (sound, answered) -> records.writeAll(sound, timeout, answered),
+        done);
   }
 
-  @Override
+  /**
+   * Reads one page of the keys that have a value, in key order. A key that has a value throughout
+   * the scan is returned once, however the ring changes.
+   *
+   * @param keysOnly whether each entry has a value of zero bytes in place of its own
+   * @param skipped the ids to leave out
+   */
   public void scan(
-      ScanOptions options, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done) {
+      ScanOptions options, boolean keysOnly, List<Arc> skipped, Consumer<Result<StorePage>> done) {
     Optional<String> cursor = options.after().flatMap(ScanCursor::parse);
-    if (passes(StoreLimits.ofScan(options, cursor), done)) {
+    if (options.after().isPresent() && cursor.isEmpty()) {
+      fail(done, invalid("the cursor is not valid; pass the cursor of the previous page"));
+    } else if (options.limit() < 1 || options.limit() > KeyScan.MAX_LIMIT) {
+      String reason = "the limit of a page must be between 1 and %d, was %d";
+      fail(done, invalid(reason.formatted(KeyScan.MAX_LIMIT, options.limit())));
+    } else {
       String from =
           cursor
               .filter(key -> KeyScan.ORDER.compare(key, options.from()) > 0)
               .orElse(options.from());
-      records.scan(
-          new KeyScan(options.prefix(), from, options.limit(), keysOnly, skipped),
-          timeout,
-          found -> done.accept(found.map(Store::page)));
+      KeyScan scan = new KeyScan(options.prefix(), from, options.limit(), keysOnly, skipped);
+      records.scan(scan, timeout, read -> done.accept(read.map(found -> page(found, skipped))));
     }
   }
 
-  @Override
+  /** Counts the keys that a complete scan of a prefix would return. */
   public void count(String prefix, Consumer<Result<Long>> done) {
     records.count(prefix, "", timeout, done);
   }
 
-  private static Page page(KeyScan.Page found) {
-    List<Entry> entries =
+  private static StorePage page(KeyScan.Page found, List<Arc> skipped) {
+    List<StoreEntry> entries =
         found.records().stream()
             .map(
                 each ->
@@ -128,24 +158,29 @@ public final class Store implements KeyValues {
                         each.contentType(),
                         each.timeToLive(),
                         each.fence()))
+            .map(Entry::toStoreEntry)
             .toList();
-    return new Page(entries, found.next().map(ScanCursor::write));
+    List<IdRange> missing =
+        skipped.stream()
+            .map(arc -> new IdRange(arc.from().toString(), arc.to().toString()))
+            .toList();
+    return new StorePage(entries, found.next().map(ScanCursor::write), missing);
   }
 
-  @Override
+  /**
+   * Watches a key or a prefix: reports the current state and then the changes. See {@link
+   * Records#watch} for guarantees and limits. Fails with {@code OVERLOADED} or {@code INVALID}.
+   */
   public Result<Watch> watch(WatchTarget what, WatchListener listener) {
     return records.watch(what, listener);
   }
 
   @Override
-  public void locate(String key, Consumer<Result<ArcStatus>> done) {
-    records.locate(key, timeout, done);
-  }
-
-  @Override
   public void update(
       String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done) {
-    if (!passes(tooManyUpdates(), done)) {
+    if (updatesInFlight >= MAX_UPDATES) {
+      String reason = MAX_UPDATES + " updates are already in flight; retry later";
+      fail(done, Failure.of(Failure.Kind.OVERLOADED, reason));
       return;
     }
     updatesInFlight++;
@@ -157,20 +192,12 @@ public final class Store implements KeyValues {
     new OptimisticUpdate(this, key, resolver, options, finish).enqueue();
   }
 
-  private Optional<Failure> tooManyUpdates() {
-    return updatesInFlight < MAX_UPDATES
-        ? Optional.empty()
-        : Optional.of(
-            Failure.of(
-                Failure.Kind.OVERLOADED,
-                MAX_UPDATES + " updates are already in flight; retry later"));
+  private <T> void fail(Consumer<Result<T>> done, Failure failure) {
+    world.after(Duration.ZERO, () -> done.accept(Result.failed(failure)));
   }
 
-  /** Returns true if there is no violation; otherwise fails the call in a later step. */
-  private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
-    violation.ifPresent(
-        failure -> world.after(Duration.ZERO, () -> done.accept(Result.failed(failure))));
-    return violation.isEmpty();
+  private static Failure invalid(String message) {
+    return Failure.of(Failure.Kind.INVALID, message);
   }
 
   static Entry entry(String key, Versioned found) {

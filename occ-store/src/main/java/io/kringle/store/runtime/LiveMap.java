@@ -193,7 +193,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     try {
       return stored.value().map(type::read);
     } catch (MalformedEntityException malformed) {
-      throw new LiveStore.InvalidValueException(malformed);
+      throw new UpdateFunction.InvalidValueException(malformed);
     }
   }
 
@@ -203,7 +203,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
           ? update.map(value -> type.replace(stored.value().orElseThrow(), value))
           : update.map(type::write).withContentType(update.contentType(type.contentType()));
     } catch (IllegalArgumentException unwritable) {
-      throw new LiveStore.InvalidValueException(unwritable);
+      throw new UpdateFunction.InvalidValueException(unwritable);
     }
   }
 

@@ -10,7 +10,6 @@ import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.NearCacheOptions;
 import io.kringle.ScanOptions;
-import io.kringle.ServiceException;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
 import io.kringle.StorePage;
@@ -35,7 +34,7 @@ import io.kringle.replication.Edit;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.spi.MediaType;
+import io.kringle.ring.Arc;
 import io.kringle.store.protocol.KeyValues;
 import io.kringle.store.protocol.UpdateOptions;
 import java.time.Duration;
@@ -43,7 +42,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -73,14 +71,8 @@ record LiveStore(
 
   @Override
   public KringleStore onLoop() {
-    return new LiveStore(
-        calls,
-        watches,
-        values,
-        handlers.onLoop(),
-        handlers.onLoop().concurrent(UPDATES),
-        types,
-        token);
+    Handlers loop = handlers.onLoop();
+    return new LiveStore(calls, watches, values, loop, loop.concurrent(UPDATES), types, token);
   }
 
   @Override
@@ -115,26 +107,21 @@ record LiveStore(
     Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get", (stack, done) -> values.apply(stack).get(key, done))
-        .thenApply(LiveStore::entry);
+        .thenApply(KeyValues.Entry::toStoreEntry);
   }
 
   @Override
   public KringleFuture<StoreEntry> getStale(String key) {
     Arguments.key(key);
     return calls
-        .<KeyValues.Entry>ask("get_stale", (stack, done) -> values.apply(stack).getStale(key, done))
-        .thenApply(LiveStore::entry);
+        .<KeyValues.Entry>ask(
+            "get_stale", (stack, done) -> StoreLayer.store(stack).getStale(key, done))
+        .thenApply(KeyValues.Entry::toStoreEntry);
   }
 
   @Override
   public KringleFuture<StorePage> scan(ScanOptions options) {
-    return page(options, false)
-        .thenApply(
-            found ->
-                new StorePage(
-                    found.page().entries().stream().map(LiveStore::entry).toList(),
-                    found.page().next(),
-                    found.missing()));
+    return page(options, false);
   }
 
   @Override
@@ -143,22 +130,31 @@ record LiveStore(
         .thenApply(
             found ->
                 new KeyPage(
-                    found.page().entries().stream().map(KeyValues.Entry::key).toList(),
-                    found.page().next(),
+                    found.entries().stream().map(StoreEntry::key).toList(),
+                    found.next(),
                     found.missing()));
   }
 
-  private KringleFuture<ScannedPage> page(ScanOptions options, boolean keysOnly) {
+  /** Reads a page. A partial scan first finds out which ranges are unavailable. */
+  private KringleFuture<StorePage> page(ScanOptions options, boolean keysOnly) {
     Objects.requireNonNull(options, "the options are null");
     return calls.ask(
         "scan",
-        (stack, done) -> ScannedPage.read(stack, values.apply(stack), options, keysOnly, done));
+        (stack, done) -> {
+          Consumer<List<Arc>> scan =
+              skipped -> StoreLayer.store(stack).scan(options, keysOnly, skipped, done);
+          if (options.partial()) {
+            stack.unavailableRanges(options.after().isPresent(), scan);
+          } else {
+            scan.accept(List.of());
+          }
+        });
   }
 
   @Override
   public KringleFuture<Long> count(String prefix) {
     Arguments.key(prefix);
-    return calls.ask("count", (stack, done) -> values.apply(stack).count(prefix, done));
+    return calls.ask("count", (stack, done) -> StoreLayer.store(stack).count(prefix, done));
   }
 
   @Override
@@ -204,7 +200,8 @@ record LiveStore(
         .thenApply(
             found ->
                 IntStream.range(0, asked.size())
-                    .mapToObj(i -> result(asked.get(i), found.get(i), LiveStore::entry))
+                    .mapToObj(
+                        i -> result(asked.get(i), found.get(i), KeyValues.Entry::toStoreEntry))
                     .toList());
   }
 
@@ -257,66 +254,16 @@ record LiveStore(
   KringleFuture<UpdateResult<StoreEntry>> updateEntry(
       String key, Function<StoreEntry, Update<byte[]>> change) {
     Arguments.key(key);
-    KeyValues.Resolver resolver = current -> checked(change.apply(entry(current))).map(Bytes::of);
-    FailureDetails details = new FailureDetails();
+    UpdateFunction function = new UpdateFunction(change, new FailureDetails());
     UpdateOptions options = UpdateOptions.DEFAULT.guardedBy(token);
     return calls
         .<KeyValues.Updated>ask(
             "update",
-            details::exception,
+            function.details()::exception,
             (stack, done) ->
-                values.apply(stack).update(key, elsewhere(stack, resolver, details), options, done))
-        .thenApply(updated -> new UpdateResult<>(updated.written(), entry(updated.entry())));
-  }
-
-  /**
-   * Returns a resolver that runs on a handler thread, and passes its result back to the stack.
-   *
-   * @param details receives the exception if the resolver throws
-   */
-  private KeyValues.AsyncResolver elsewhere(
-      ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
-    return (current, done) ->
-        updates.execute(
-            () -> {
-              Result<Update<Bytes>> made = resolve(resolver, current, details);
-              calls.enter(stack, () -> done.accept(made));
-            });
-  }
-
-  // Justification for the broad catch: the caller of the update gets the exception as a cause.
-  @SuppressWarnings("IllegalCatch")
-  private static Result<Update<Bytes>> resolve(
-      KeyValues.Resolver resolver, KeyValues.Entry current, FailureDetails details) {
-    try {
-      return Result.ok(resolver.resolve(current));
-    } catch (InvalidValueException invalid) {
-      details.setCause(invalid);
-      return Result.failed(Failure.Kind.INVALID, "failed: " + invalid.getMessage());
-    } catch (ServiceException expected) {
-      details.setException(() -> expected);
-      return Result.failed(Failure.Kind.REFUSED, "threw " + expected);
-    } catch (Throwable thrown) {
-      details.setCause(thrown);
-      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
-    }
-  }
-
-  /** On the event loop, a malformed content type would look like a violated invariant. */
-  private static Update<byte[]> checked(Update<byte[]> update) {
-    try {
-      MediaType.check(update.contentType(Optional.empty()));
-      return update;
-    } catch (IllegalArgumentException malformed) {
-      throw new InvalidValueException(malformed);
-    }
-  }
-
-  /** Tells an invalid value in an update from an exception of the application's function. */
-  static final class InvalidValueException extends RuntimeException {
-    InvalidValueException(RuntimeException cause) {
-      super(cause.getMessage(), cause);
-    }
+                values.apply(stack).update(key, function.on(updates, calls, stack), options, done))
+        .thenApply(
+            updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
   }
 
   @Override
@@ -324,12 +271,10 @@ record LiveStore(
     Write write = Write.increment(Arguments.key(key), delta).guardedBy(token);
     return calls.ask(
         "increment",
-        (stack, done) ->
-            values
-                .apply(stack)
-                .put(
-                    write,
-                    result -> done.accept(result.then(outcome -> sum(key, delta, outcome)))));
+        (stack, done) -> {
+          KeyValues store = values.apply(stack);
+          store.put(write, result -> done.accept(result.then(outcome -> sum(key, delta, outcome))));
+        });
   }
 
   private static Result<Long> sum(String key, long delta, WriteOutcome outcome) {
@@ -369,14 +314,12 @@ record LiveStore(
 
   @Override
   public KringleFuture<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
-    Arguments.key(key);
-    return watchEach(WatchTarget.key(key), listener);
+    return watches.openEach(WatchTarget.key(Arguments.key(key)), listener, handlers);
   }
 
   @Override
   public KringleFuture<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
-    Arguments.key(prefix);
-    return watchEach(WatchTarget.prefix(prefix), listener);
+    return watches.openEach(WatchTarget.prefix(Arguments.key(prefix)), listener, handlers);
   }
 
   @Override
@@ -386,25 +329,6 @@ record LiveStore(
     Objects.requireNonNull(listener, "the listener is null");
     return watches.open(
         isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, handlers);
-  }
-
-  // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
-  @SuppressWarnings("IllegalCatch")
-  private KringleFuture<StoreWatch> watchEach(WatchTarget what, Consumer<StoreChange> listener) {
-    Objects.requireNonNull(listener, "the listener is null");
-    return watches.open(
-        what,
-        changes -> {
-          for (StoreChange change : changes) {
-            try {
-              listener.accept(change);
-            } catch (Throwable thrown) {
-              handlers.failed(LiveWatch.name(what), thrown);
-            }
-          }
-          return CompletableFuture.completedFuture(null);
-        },
-        handlers);
   }
 
   @Override
@@ -449,16 +373,6 @@ record LiveStore(
     return result.fold(
         value -> new KeyResult<>(key, Optional.of(meaning.apply(value)), Optional.empty()),
         failure -> new KeyResult<R>(key, Optional.empty(), Optional.of(ApiFailures.of(failure))));
-  }
-
-  private static StoreEntry entry(KeyValues.Entry entry) {
-    return new StoreEntry(
-        entry.key(),
-        entry.version(),
-        entry.value().map(Bytes::array),
-        entry.contentType(),
-        entry.timeToLive(),
-        entry.fence() > 0 ? OptionalLong.of(entry.fence()) : OptionalLong.empty());
   }
 
   private static WriteResult result(WriteOutcome outcome, boolean presentThen) {

@@ -14,7 +14,6 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +94,8 @@ final class LiveWatch implements StoreWatch {
   }
 
   private WatchListener at(ProtocolStack stack) {
-    return (events, taken) -> deliver(stack, changes(events), taken);
+    return (events, taken) ->
+        deliver(stack, events.stream().map(LiveWatch::change).toList(), taken);
   }
 
   /** Runs after all earlier calls, including those of a previous stack. */
@@ -123,23 +123,17 @@ final class LiveWatch implements StoreWatch {
         });
   }
 
-  private static List<StoreChange> changes(List<WatchEvent> events) {
-    List<StoreChange> changes = new ArrayList<>(events.size());
-    for (WatchEvent event : events) {
-      if (event instanceof WatchEvent.Changed changed) {
-        changes.add(
-            new StoreChange.Entry(
-                changed.key(),
-                changed.version(),
-                changed.value().map(Bytes::array),
-                changed.contentType()));
-      } else if (event instanceof WatchEvent.Reset reset) {
-        changes.add(new ArcReset(reset.arc()));
-      } else {
-        changes.add(new StoreChange.Current());
-      }
+  private static StoreChange change(WatchEvent event) {
+    if (event instanceof WatchEvent.Changed changed) {
+      return new StoreChange.Entry(
+          changed.key(),
+          changed.version(),
+          changed.value().map(Bytes::array),
+          changed.contentType());
     }
-    return changes;
+    return event instanceof WatchEvent.Reset reset
+        ? new ArcReset(reset.arc())
+        : new StoreChange.Current();
   }
 
   @Override

@@ -7,9 +7,12 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.replication.WatchTarget;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Tracks the open watches of the Java API, to reopen them after a restart of the node. */
@@ -27,14 +30,29 @@ final class StoreWatches {
       Handlers handlers) {
     LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
     KringleFuture<StoreWatch> opening =
-        watch
-            .open()
-            .thenApply(
-                opened -> {
-                  open.add(watch);
-                  return watch;
-                });
+        watch.open().thenRun(() -> open.add(watch)).thenApply(added -> watch);
     return calls.own(opening, StoreWatch::close, watch::close);
+  }
+
+  /** Opens a watch whose listener takes one change at a time. */
+  // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
+  @SuppressWarnings("IllegalCatch")
+  KringleFuture<StoreWatch> openEach(
+      WatchTarget what, Consumer<StoreChange> listener, Handlers handlers) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return open(
+        what,
+        changes -> {
+          for (StoreChange change : changes) {
+            try {
+              listener.accept(change);
+            } catch (Throwable thrown) {
+              handlers.failed(LiveWatch.name(what), thrown);
+            }
+          }
+          return CompletableFuture.completedFuture(null);
+        },
+        handlers);
   }
 
   void reopen() {

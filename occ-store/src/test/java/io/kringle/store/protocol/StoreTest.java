@@ -5,16 +5,15 @@ import static io.kringle.store.protocol.StoreFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ScanOptions;
+import io.kringle.StorePage;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Failure.Kind;
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.store.protocol.KeyValues.Entry;
-import io.kringle.store.protocol.KeyValues.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +111,7 @@ final class StoreTest {
   void eachOperationIsGivenTheTimeoutOfTheConfiguration() {
     fixture.<Entry>await(done -> store.get("k", done));
     fixture.<WriteOutcome>await(done -> store.delete("k", WriteCondition.NONE, done));
-    value(fixture.<ArcStatus>await(done -> store.locate("k", done)));
+    value(fixture.<Entry>await(done -> store.getStale("k", done)));
     assertThat(records.calls).hasSize(3).allMatch(call -> call.endsWith("within 5000"));
   }
 
@@ -160,9 +159,9 @@ final class StoreTest {
     Optional<String> next = Optional.empty();
     do {
       Optional<String> after = next;
-      Page page =
+      StorePage page =
           value(
-              fixture.<Page>await(
+              fixture.<StorePage>await(
                   done -> store.scan(new ScanOptions("k", "", after, 3), false, List.of(), done)));
       page.entries().forEach(entry -> met.add(entry.key()));
       next = page.next();
@@ -175,7 +174,7 @@ final class StoreTest {
     for (String cursor : List.of("", "?", "k.?", "k.____", "AAAA")) {
       Failure refused =
           failure(
-              fixture.<Page>await(
+              fixture.<StorePage>await(
                   done ->
                       store.scan(
                           ScanOptions.prefix("").withAfter(Optional.of(cursor)),
@@ -193,7 +192,7 @@ final class StoreTest {
     for (int limit : List.of(-1, 0, 1_001)) {
       Failure refused =
           failure(
-              fixture.<Page>await(
+              fixture.<StorePage>await(
                   done ->
                       store.scan(ScanOptions.prefix("").withLimit(limit), false, List.of(), done)));
       assertThat(refused.message()).contains("between 1 and 1000").contains(String.valueOf(limit));

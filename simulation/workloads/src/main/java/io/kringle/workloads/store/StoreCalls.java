@@ -9,6 +9,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.store.protocol.KeyValues;
+import io.kringle.store.protocol.Store;
 import io.kringle.store.protocol.UpdateOptions;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.history.Operation.Always;
@@ -74,7 +75,7 @@ final class StoreCalls {
     return "%d of client %d".formatted(values++, client);
   }
 
-  private static KeyValues store(SimulatedProcess<StackNode> at) {
+  private static Store store(SimulatedProcess<StackNode> at) {
     return at.runningNode().layer(StoreLayer.class).store();
   }
 

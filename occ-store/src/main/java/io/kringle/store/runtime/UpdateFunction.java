@@ -1,0 +1,68 @@
+package io.kringle.store.runtime;
+
+import io.kringle.ServiceException;
+import io.kringle.StoreEntry;
+import io.kringle.Update;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.spi.MediaType;
+import io.kringle.store.protocol.KeyValues;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Runs the application's function for one update, and translates its exceptions.
+ *
+ * @param details receives the exception if the function throws
+ */
+record UpdateFunction(Function<StoreEntry, Update<byte[]>> change, FailureDetails details) {
+  /** Tells an invalid value in an update from an exception of the application's function. */
+  static final class InvalidValueException extends RuntimeException {
+    InvalidValueException(RuntimeException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /** Returns a resolver that runs on a handler thread, and passes its result back to the stack. */
+  KeyValues.AsyncResolver on(Executor threads, CallQueue calls, ProtocolStack stack) {
+    return (current, done) ->
+        threads.execute(
+            () -> {
+              Result<Update<Bytes>> made = resolve(current);
+              calls.enter(stack, () -> done.accept(made));
+            });
+  }
+
+  // Justification for the broad catch: the caller of the update gets the exception as a cause.
+  @SuppressWarnings("IllegalCatch")
+  private Result<Update<Bytes>> resolve(KeyValues.Entry current) {
+    try {
+      return Result.ok(checked(change.apply(current.toStoreEntry())).map(Bytes::of));
+    } catch (InvalidValueException invalid) {
+      details.setCause(invalid);
+      return Result.failed(Failure.Kind.INVALID, "failed: " + invalid.getMessage());
+    } catch (ServiceException expected) {
+      details.setException(() -> expected);
+      return Result.failed(Failure.Kind.REFUSED, "threw " + expected);
+    } catch (Throwable thrown) {
+      details.setCause(thrown);
+      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
+    }
+  }
+
+  /** On the event loop, a malformed content type would look like a violated invariant. */
+  private static Update<byte[]> checked(Update<byte[]> update) {
+    try {
+      MediaType.check(update.contentType(Optional.empty()));
+      return update;
+    } catch (IllegalArgumentException malformed) {
+      throw new InvalidValueException(malformed);
+    }
+  }
+}
