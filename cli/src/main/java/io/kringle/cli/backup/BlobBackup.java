@@ -1,5 +1,6 @@
 package io.kringle.cli.backup;
 
+import io.kringle.BlobInfo;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.NodeClient;
@@ -50,13 +51,13 @@ final class BlobBackup {
    */
   void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
     file.write(BackupFormat.WITH_BLOBS, new byte[0]);
-    List<BlobJson.Info> listed = new ArrayList<>();
+    List<BlobInfo> listed = new ArrayList<>();
     try {
       ring.forEach(listed::add);
     } catch (CommandFailure unavailable) {
       // The list only saves time later: the sections decide which blobs the file needs.
     }
-    for (BlobJson.Info blob : listed) {
+    for (BlobInfo blob : listed) {
       write(blob, file, progress);
     }
   }
@@ -66,7 +67,7 @@ final class BlobBackup {
       throws IOException {
     for (String id : ids) {
       if (!written.contains(id)) {
-        Optional<BlobJson.Info> blob = find(id);
+        Optional<BlobInfo> blob = find(id);
         if (blob.isEmpty() || !write(blob.get(), file, progress)) {
           return false;
         }
@@ -75,7 +76,7 @@ final class BlobBackup {
     return true;
   }
 
-  private Optional<BlobJson.Info> find(String id) {
+  private Optional<BlobInfo> find(String id) {
     try {
       return Optional.of(ring.status(id).blob());
     } catch (CommandFailure failure) {
@@ -87,7 +88,7 @@ final class BlobBackup {
   }
 
   /** Appends a blob, and returns false if it was deleted before all of it had been read. */
-  private boolean write(BlobJson.Info blob, BackupFormat.FrameWriter file, LongConsumer progress)
+  private boolean write(BlobInfo blob, BackupFormat.FrameWriter file, LongConsumer progress)
       throws IOException {
     if (allowsPartial && hasNoCopy(blob.id())) {
       return skip(blob, file);
@@ -127,7 +128,7 @@ final class BlobBackup {
     }
   }
 
-  private boolean skip(BlobJson.Info blob, BackupFormat.FrameWriter file) throws IOException {
+  private boolean skip(BlobInfo blob, BackupFormat.FrameWriter file) throws IOException {
     file.write(BackupFormat.LOST_BLOB, HexFormat.of().parseHex(blob.id()));
     written.add(blob.id());
     skipped.add(blob.id());

@@ -1,5 +1,7 @@
 package io.kringle.cli.blobs;
 
+import io.kringle.BlobInfo;
+import io.kringle.BlobPage;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.NodeClient;
@@ -31,7 +33,7 @@ public final class BlobClient {
    * @param length in bytes, or zero if unknown
    * @param progress receives the number of bytes sent
    */
-  public BlobJson.Info put(
+  public BlobInfo put(
       InputStream content,
       long length,
       Optional<String> name,
@@ -42,7 +44,7 @@ public final class BlobClient {
         .param("copies", copies)
         .body(new Upload(content, progress), length)
         .transfer()
-        .as(BlobJson.Info.class);
+        .as(BlobInfo.class);
   }
 
   /** Starts to read a blob. The caller must close the stream. */
@@ -80,8 +82,8 @@ public final class BlobClient {
   }
 
   /** Passes on the descriptions of all blobs. */
-  public void forEach(Consumer<BlobJson.Info> action) {
-    new Pager<>(() -> node.get(BlobPaths.BLOBS), BlobJson.Page.class, BlobJson.Page::next)
+  public void forEach(Consumer<BlobInfo> action) {
+    new Pager<>(() -> node.get(BlobPaths.BLOBS), BlobPage.class, BlobPage::next)
         .forEach(page -> page.blobs().forEach(action));
   }
 

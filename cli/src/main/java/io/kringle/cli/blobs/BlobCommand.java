@@ -1,5 +1,6 @@
 package io.kringle.cli.blobs;
 
+import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.blobs.http.BlobPaths;
@@ -58,7 +59,7 @@ public final class BlobCommand {
     copies.ifPresent(count -> ArgumentChecks.parsed(() -> BlobOptions.DEFAULT.copies(count)));
     BlobClient blobs = new BlobClient(node.client());
     Path path = Path.of(file);
-    BlobJson.Info blob;
+    BlobInfo blob;
     try (InputStream in = ProgressInputStream.open(file)) {
       InputStream content = in;
       long length = 0;
@@ -131,12 +132,12 @@ public final class BlobCommand {
     new BlobClient(node.client()).forEach(blob -> node.print(blob, format(blob)));
   }
 
-  private static String copies(BlobJson.Info blob) {
+  private static String copies(BlobInfo blob) {
     String wanted = blob.wantedCopies() + (blob.wantedCopies() == 1 ? " copy" : " copies");
     return blob.copies() < blob.wantedCopies() ? blob.copies() + " of " + wanted : wanted;
   }
 
-  private static String format(BlobJson.Info blob) {
+  private static String format(BlobInfo blob) {
     return "%s  %8s  %13s  %s  %s"
         .formatted(
             blob.id(),

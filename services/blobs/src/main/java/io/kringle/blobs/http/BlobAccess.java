@@ -59,8 +59,8 @@ record BlobAccess(Request request, Role role) {
   }
 
   /** Describes a blob without the names that the caller may not see. */
-  BlobJson.Info describe(BlobInfo blob) {
-    return new BlobJson.Info(
+  BlobInfo describe(BlobInfo blob) {
+    return new BlobInfo(
         blob.id(),
         blob.length(),
         blob.pieces(),

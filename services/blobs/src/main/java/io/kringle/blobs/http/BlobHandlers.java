@@ -7,6 +7,7 @@ import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.okOr404;
 import static io.kringle.http.route.Responses.problem;
 
+import io.kringle.BlobPage;
 import io.kringle.KringleBlobs;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -31,7 +32,7 @@ final class BlobHandlers {
             .after(request.node().blobs().list(after, limit))
             .thenApply(
                 page ->
-                    new BlobJson.Page(
+                    new BlobPage(
                         page.blobs().stream().map(access::describe).toList(), page.next())));
   }
 

@@ -1,9 +1,9 @@
 package io.kringle.blobs.http;
 
 import io.kringle.BlobDelivery;
+import io.kringle.BlobInfo;
 import io.kringle.BlobStatus;
 import io.kringle.http.model.ProblemJson;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -21,27 +21,8 @@ public final class BlobJson {
 
   private BlobJson() {}
 
-  /**
-   * The description of a blob.
-   *
-   * @param length in bytes
-   * @param copies the number of durable copies that exist
-   * @param wantedCopies the number that the ring maintains if it has enough nodes
-   */
-  public record Info(
-      String id,
-      long length,
-      int pieces,
-      int copies,
-      int wantedCopies,
-      Instant created,
-      List<String> names) {}
-
-  /** The response of {@code GET /v1/blobs}; {@code next} is the next page's {@code after}. */
-  public record Page(List<Info> blobs, Optional<String> next) {}
-
   /** The response of {@code GET /v1/blobs/{blob}/status}. */
-  public record Status(Info blob, List<Copy> nodes) {}
+  public record Status(BlobInfo blob, List<Copy> nodes) {}
 
   /**
    * One node's complete or partial copy of a blob.

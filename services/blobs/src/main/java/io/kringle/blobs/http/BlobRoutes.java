@@ -12,6 +12,8 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
+import io.kringle.BlobInfo;
+import io.kringle.BlobPage;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
@@ -41,7 +43,7 @@ public final class BlobRoutes implements RouteProvider {
             .longRunning()
             .statuses(201, 409, 413, 415, 507)
             .accepts(Body.BYTES)
-            .returns(Body.json(BlobJson.Info.class), 201)
+            .returns(Body.json(BlobInfo.class), 201)
             .responseHeaders("ETag", "Location")
             .to(BlobTransfers::upload),
         get(
@@ -72,7 +74,7 @@ public final class BlobRoutes implements RouteProvider {
     return List.of(
         get("listBlobs", BlobPaths.BLOBS, READ, "lists the blobs of the ring")
             .parameters(text("after"), integer("limit"))
-            .returns(BlobJson.Page.class)
+            .returns(BlobPage.class)
             .to(BlobHandlers::list),
         get("getBlobStatus", BlobPaths.STATUS, READ, "describes a blob and each node's pieces")
             .scope(Scope.HANDLER)

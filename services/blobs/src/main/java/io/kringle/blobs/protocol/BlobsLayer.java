@@ -1,7 +1,7 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.common.Result;
+import io.kringle.common.Async;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
@@ -11,7 +11,6 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Implements the control protocols of blobs on one node: the catalog, the tracker, and the reports
@@ -65,13 +64,14 @@ public final class BlobsLayer implements Layer, RingListener {
   }
 
   /** Deletes a blob, and frees this node's copy without waiting for the periodic report. */
-  public void delete(String blob, Consumer<Result<Boolean>> done) {
-    catalog.delete(
-        blob,
-        result -> {
-          prompt();
-          done.accept(result);
-        });
+  public Async<Boolean> delete(String blob) {
+    Async<Boolean> deletion = catalog.delete(blob);
+    return done ->
+        deletion.start(
+            result -> {
+              prompt();
+              done.accept(result);
+            });
   }
 
   /** Makes this node compare its copies with the catalog now. */

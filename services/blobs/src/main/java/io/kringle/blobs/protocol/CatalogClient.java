@@ -8,6 +8,7 @@ import io.kringle.blobs.messages.BlobMessage.BeginPut;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Put;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -56,73 +57,50 @@ public final class CatalogClient {
   }
 
   private void begin(BeginPut first, Consumer<Result<BlobInfo>> done) {
-    request(first, result -> result.proceed(done, pending -> awaitCopies(first, done)));
-  }
-
-  private void awaitCopies(BeginPut first, Consumer<Result<BlobInfo>> done) {
-    continuePut(
-        first,
-        new BlobMessage.AwaitCopies(first.put()),
-        done,
-        stored -> {
-          if (stored.isApplied()) {
-            publish(first, done);
-          } else {
-            awaitCopies(first, done);
-          }
-        });
-  }
-
-  private void publish(BeginPut first, Consumer<Result<BlobInfo>> done) {
-    continuePut(
-        first,
-        new BlobMessage.Publish(first.put()),
-        done,
-        response -> {
-          if (response instanceof Found found) {
-            done.accept(Result.ok(found.toInfo()));
-          } else {
-            awaitCopies(first, done);
-          }
-        });
-  }
-
-  private <R extends Message> void continuePut(
-      BeginPut first, LeaderRequest<R> request, Consumer<Result<BlobInfo>> done, Consumer<R> next) {
-    request(
-        request,
+    Consumer<Result<BlobInfo>> ended =
         result -> {
-          if (result instanceof Result.Failed<R> failed
+          if (result instanceof Result.Failed<?> failed
               && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
             // The blob was deleted meanwhile, so this put takes effect after the deletion.
             begin(first, done);
           } else {
-            result.proceed(done, next);
+            done.accept(result);
           }
-        });
+        };
+    request(first)
+        .start(begun -> begun.proceed(done, pending -> awaitCopies(first.put()).start(ended)));
+  }
+
+  private Async<BlobInfo> awaitCopies(Put put) {
+    return request(new BlobMessage.AwaitCopies(put))
+        .then(stored -> stored.isApplied() ? publish(put) : awaitCopies(put));
+  }
+
+  private Async<BlobInfo> publish(Put put) {
+    return request(new BlobMessage.Publish(put))
+        .then(
+            response ->
+                response instanceof Found found ? Async.of(found.toInfo()) : awaitCopies(put));
   }
 
   /** Finds a blob by id or name. */
-  public void lookup(String blob, Consumer<Result<Found>> done) {
-    lookup(new BlobMessage.Lookup(blob, false, false), done);
+  public Async<Found> lookup(String blob) {
+    return lookup(new BlobMessage.Lookup(blob, false, false));
   }
 
-  private void lookup(BlobMessage.Lookup lookup, Consumer<Result<Found>> done) {
-    request(
-        lookup,
-        result -> {
-          if (result instanceof Result.Ok<Found> ok) {
-            sources.putNewest(ok.value().entry().id(), ok.value().sources());
-          }
-          done.accept(result);
-        });
+  private Async<Found> lookup(BlobMessage.Lookup lookup) {
+    return request(lookup)
+        .map(
+            found -> {
+              sources.putNewest(found.entry().id(), found.sources());
+              return found;
+            });
   }
 
   /** Fetches a manifest, also that of a running put, and verifies it against the id. */
-  public void manifest(BlobId id, Consumer<Result<Manifest>> done) {
-    lookup(
-        new BlobMessage.Lookup(id.hex(), true, true),
-        result -> done.accept(result.then(found -> verify(id, found))));
+  public Async<Manifest> manifest(BlobId id) {
+    return lookup(new BlobMessage.Lookup(id.hex(), true, true))
+        .then(found -> done -> done.accept(verify(id, found)));
   }
 
   private static Result<Manifest> verify(BlobId id, Found found) {
@@ -141,8 +119,8 @@ public final class CatalogClient {
     return sources.getOrDefault(id, List.of());
   }
 
-  public void list(BlobMessage.ListBlobs query, Consumer<Result<BlobPage>> done) {
-    request(query, result -> done.accept(result.map(CatalogClient::page)));
+  public Async<BlobPage> list(BlobMessage.ListBlobs query) {
+    return request(query).map(CatalogClient::page);
   }
 
   private static BlobPage page(BlobMessage.Listing listing) {
@@ -151,23 +129,15 @@ public final class CatalogClient {
     return new BlobPage(blobs, last.filter(id -> listing.hasMore()));
   }
 
-  public void moveName(
-      String name,
-      Optional<BlobId> expected,
-      Optional<BlobId> target,
-      Consumer<Result<Boolean>> done) {
-    change(new BlobMessage.MoveName(name, expected, target), done);
+  public Async<Boolean> moveName(BlobMessage.MoveName move) {
+    return request(move).map(BlobMessage.Outcome::isApplied);
   }
 
-  void delete(String blob, Consumer<Result<Boolean>> done) {
-    change(new BlobMessage.Delete(blob), done);
+  Async<Boolean> delete(String blob) {
+    return request(new BlobMessage.Delete(blob)).map(BlobMessage.Outcome::isApplied);
   }
 
-  private void change(LeaderRequest<BlobMessage.Outcome> request, Consumer<Result<Boolean>> done) {
-    request(request, result -> done.accept(result.map(BlobMessage.Outcome::isApplied)));
-  }
-
-  <R extends Message> void request(LeaderRequest<R> request, Consumer<Result<R>> done) {
-    client.call(CatalogTable.COLLECTION, request, TIMEOUT, done);
+  <R extends Message> Async<R> request(LeaderRequest<R> request) {
+    return done -> client.call(CatalogTable.COLLECTION, request, TIMEOUT, done);
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.blobs.messages.BlobMessage.Instructions;
 import io.kringle.blobs.messages.BlobMessage.Intent;
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.BlobMessage.Reliance;
+import io.kringle.common.Async;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.HealthReport;
@@ -73,7 +74,7 @@ final class CopyReporter {
     this.node = node;
     this.catalog = catalog;
     this.store = store;
-    duties = new Duties(node.world(), catalog, store, BlobsConfig.REPORT_INTERVAL, this::prompt);
+    duties = new Duties(node.world(), catalog, store, this::prompt);
     retention = new BlobRetention(node.world());
     isMember = !node.ring().self().isClient();
     hasReconciled = !isMember;
@@ -133,8 +134,9 @@ final class CopyReporter {
     }
     List<Copy> lines = all.subList(0, Math.min(all.size(), BlobMessage.MAX_REPORTED));
     Intent reported = intent;
-    catalog.request(
-        new BlobMessage.Report(node.ring().self(), reported, lines),
+    Async<Instructions> report =
+        catalog.request(new BlobMessage.Report(node.ring().self(), reported, lines));
+    report.start(
         result -> {
           if (result instanceof Result.Ok<Instructions> ok && !isErased) {
             hasReconciled = true;
@@ -171,7 +173,7 @@ final class CopyReporter {
         continue;
       }
       switch (retention.decide(copy, notice)) {
-        case PROTECT -> store.fetch(copy.manifest(), true, marked -> {});
+        case PROTECT -> store.fetch(copy.manifest(), true).start(marked -> {});
         case RELEASE -> released.add(line.id());
         case DELETE -> deleted.add(line.id());
         case NONE -> {

@@ -1,10 +1,12 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.World;
@@ -28,10 +30,11 @@ final class Duties {
   /** The maximum number of copies that are being synced, of which a restart has thousands. */
   private static final int MAX_SYNCS = 4;
 
+  private static final long RETRY_DELAY_NANOS = BlobsConfig.REPORT_INTERVAL.toNanos();
+
   private final World world;
   private final CatalogClient catalog;
   private final LocalStore store;
-  private final Duration retryDelay;
   private final Runnable onProgress;
   private final Map<BlobId, Duty> duties = new LinkedHashMap<>();
 
@@ -56,16 +59,11 @@ final class Duties {
     }
   }
 
-  Duties(
-      World world,
-      CatalogClient catalog,
-      LocalStore store,
-      Duration retryDelay,
-      Runnable onProgress) {
+  Duties(World world, CatalogClient catalog, LocalStore store, Runnable onProgress) {
+
     this.world = world;
     this.catalog = catalog;
     this.store = store;
-    this.retryDelay = retryDelay;
     this.onProgress = onProgress;
   }
 
@@ -121,7 +119,7 @@ final class Duties {
     boolean isDue =
         duty.state == CopyState.PARTIAL
             || (duty.state != CopyState.COMPLETE
-                && world.now() - duty.endedAt >= retryDelay.toNanos());
+                && world.now() - duty.endedAt >= RETRY_DELAY_NANOS);
     int slots = whole.isPresent() || duty.assignment.isUrgent() ? 0 : 1;
     if (duty.isFetching || !isDue || repairs + slots > MAX_REPAIRS) {
       return;
@@ -137,12 +135,12 @@ final class Duties {
           onProgress.run();
         };
     if (whole.isEmpty()) {
-      catalog.manifest(
-          duty.assignment.id(), result -> result.proceed(done, manifest -> fetch(manifest, done)));
+      catalog.manifest(duty.assignment.id()).then(this::fetch).start(done);
     } else if (duty.assignment.isUrgent()) {
-      fetch(whole.get().manifest(), done);
+      fetch(whole.get().manifest()).start(done);
     } else {
-      waitingSyncs.add(() -> fetch(whole.get().manifest(), done.andThen(result -> syncEnded())));
+      waitingSyncs.add(
+          () -> fetch(whole.get().manifest()).start(done.andThen(result -> syncEnded())));
       startSync();
     }
   }
@@ -160,12 +158,10 @@ final class Duties {
   }
 
   /** Does not create a copy again that was released or deleted while the duty waited. */
-  private void fetch(Manifest manifest, Consumer<Result<Boolean>> done) {
-    if (contains(manifest.id())) {
-      store.fetch(manifest, true, done);
-    } else {
-      world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
-    }
+  private Async<Boolean> fetch(Manifest manifest) {
+    return contains(manifest.id())
+        ? store.fetch(manifest, true)
+        : done -> world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
   }
 
   private static CopyState stateAfter(Failure failure) {
@@ -180,9 +176,10 @@ final class Duties {
         && !contains(id)
         && pinnedDownloads.size() < MAX_REPAIRS
         && pinnedDownloads.add(id)) {
-      Consumer<Result<Boolean>> done = result -> pinnedDownloads.remove(id);
-      catalog.manifest(
-          id, result -> result.proceed(done, manifest -> store.fetch(manifest, false, done)));
+      catalog
+          .manifest(id)
+          .then(manifest -> store.fetch(manifest, false))
+          .start(result -> pinnedDownloads.remove(id));
     }
   }
 }

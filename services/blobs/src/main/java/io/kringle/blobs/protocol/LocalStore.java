@@ -2,6 +2,7 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Async;
 import io.kringle.common.Result;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public interface LocalStore {
   void find(BlobId id, Consumer<Result<Optional<LocalCopy>>> done);
 
   /** Downloads the missing pieces. A durable copy is also marked and synced. */
-  void fetch(Manifest manifest, boolean isDurable, Consumer<Result<Boolean>> done);
+  Async<Boolean> fetch(Manifest manifest, boolean isDurable);
 
   /** Turns the durable copies of some blobs into cache, and deletes the copies of others. */
   void discard(List<BlobId> released, List<BlobId> deleted, Runnable done);

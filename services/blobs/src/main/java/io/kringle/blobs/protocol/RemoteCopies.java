@@ -5,7 +5,7 @@ import io.kringle.BlobStatus;
 import io.kringle.RingMember;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -23,9 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -49,17 +46,11 @@ public final class RemoteCopies {
 
   /** The result is kept, since it may arrive between two polls. */
   private static final class Download {
-    Optional<Result<Boolean>> result = Optional.empty();
+    Optional<Result<BlobMessage.Outcome>> result = Optional.empty();
     Optional<Responder> poll = Optional.empty();
 
     void respond() {
-      if (poll.isPresent() && result.isPresent()) {
-        if (result.get() instanceof Result.Failed<Boolean> failed) {
-          poll.get().fail(failed.failure());
-        } else {
-          poll.get().reply(new BlobMessage.Outcome(true));
-        }
-      }
+      poll.ifPresent(responder -> result.ifPresent(responder::complete));
     }
   }
 
@@ -77,7 +68,7 @@ public final class RemoteCopies {
               if (delivery.key().equals(node.ring().self().id())) {
                 onDownload(store, request, responder);
               } else {
-                responder.fail(Failure.of(Failure.Kind.UNAVAILABLE, "the node is not in the ring"));
+                responder.fail(Failure.Kind.UNAVAILABLE, "the node is not in the ring");
               }
             });
     node.routing()
@@ -94,14 +85,15 @@ public final class RemoteCopies {
     download.respond();
     node.world().after(HOLD, () -> responder.reply(new BlobMessage.Pending()));
     if (isNew) {
-      Consumer<Result<Boolean>> done =
-          result -> {
-            download.result = Optional.of(result);
-            download.respond();
-          };
-      catalog.manifest(
-          request.id(),
-          result -> result.proceed(done, manifest -> store.fetch(manifest, false, done)));
+      catalog
+          .manifest(request.id())
+          .then(manifest -> store.fetch(manifest, false))
+          .map(fetched -> new BlobMessage.Outcome(true))
+          .start(
+              result -> {
+                download.result = Optional.of(result);
+                download.respond();
+              });
     }
   }
 
@@ -119,107 +111,84 @@ public final class RemoteCopies {
   }
 
   /** Makes the given nodes download a blob, and returns their results in the same order. */
-  public void distribute(
-      BlobId id, List<RingMember> members, Consumer<Result<List<BlobDelivery>>> done) {
+  public Async<List<BlobDelivery>> distribute(BlobId id, List<RingMember> members) {
     BlobMessage.Download request = new BlobMessage.Download(node.world().random().nextLong(), id);
     long start = node.world().now();
-    RemoteCopies.<RingMember, BlobDelivery>gather(
-        members,
-        (member, delivered) -> poll(member, request, start, delivered),
-        deliveries -> done.accept(Result.ok(deliveries)));
+    return Async.all(members, members.size(), member -> poll(member, request, start));
   }
 
-  private void poll(
-      RingMember member, BlobMessage.Download request, long start, Consumer<BlobDelivery> done) {
-    node.routing()
-        .ask(
-            Id.ofHex(member.id()),
-            request,
-            DOWNLOAD_TIMEOUT,
-            result -> {
-              if (result.equals(Result.ok(new BlobMessage.Pending()))) {
-                poll(member, request, start, done);
-                return;
-              }
-              Optional<String> failure =
-                  result.fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
-              Duration elapsed = Duration.ofNanos(node.world().now() - start);
-              done.accept(new BlobDelivery(member, elapsed, failure));
-            });
+  private Async<BlobDelivery> poll(RingMember member, BlobMessage.Download request, long start) {
+    Async<Result<Message>> ask =
+        done ->
+            node.routing()
+                .ask(
+                    Id.ofHex(member.id()),
+                    request,
+                    DOWNLOAD_TIMEOUT,
+                    result -> done.accept(Result.ok(result)));
+    return ask.then(
+        result -> {
+          if (result.equals(Result.ok(new BlobMessage.Pending()))) {
+            return poll(member, request, start);
+          }
+          Optional<String> failure =
+              result.fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
+          Duration elapsed = Duration.ofNanos(node.world().now() - start);
+          return Async.of(new BlobDelivery(member, elapsed, failure));
+        });
   }
 
   /**
    * Describes the copies of a blob. Other clients, and nodes that have none or do not respond, are
    * left out.
    */
-  public void stat(String blob, Consumer<Result<BlobStatus>> done) {
-    catalog.lookup(blob, result -> result.proceed(done, found -> stat(found, done)));
+  public Async<BlobStatus> stat(String blob) {
+    return catalog.lookup(blob).then(this::stat);
   }
 
-  private void stat(BlobMessage.Found found, Consumer<Result<BlobStatus>> done) {
-    CatalogItem.Entry entry = found.entry();
-    tracker.ask(
-        entry.id(),
-        new BlobMessage.ListPeers(entry.id()),
-        tracked -> {
-          Map<Id, Peer> peers = new LinkedHashMap<>();
-          entry.holders().forEach(holder -> peers.put(holder.node().id(), holder.node()));
-          Peer self = node.ring().self();
-          Stream.of(List.of(self), found.sources(), tracked)
-              .flatMap(List::stream)
-              .filter(peer -> !peer.isClient() || peer.equals(self))
-              .forEach(peer -> peers.putIfAbsent(peer.id(), peer));
-          RemoteCopies.<Peer, List<BlobStatus.Copy>>gather(
-              List.copyOf(peers.values()),
-              (peer, inspected) -> inspect(peer, entry.id(), inspected),
-              copies -> {
-                List<BlobStatus.Copy> all = copies.stream().flatMap(List::stream).toList();
-                done.accept(Result.ok(new BlobStatus(found.toInfo(), all)));
-              });
-        });
+  private Async<BlobStatus> stat(BlobMessage.Found found) {
+    BlobId id = found.entry().id();
+    return tracker
+        .ask(id, new BlobMessage.ListPeers(id))
+        .map(tracked -> possibleHolders(found, tracked))
+        .then(peers -> Async.all(peers, peers.size(), peer -> inspect(peer, id)))
+        .map(copies -> copies.stream().flatMap(Optional::stream).toList())
+        .map(copies -> new BlobStatus(found.toInfo(), copies));
   }
 
-  private void inspect(Peer peer, BlobId id, Consumer<List<BlobStatus.Copy>> done) {
-    node.routing()
-        .ask(
-            peer,
-            new BlobMessage.Inspect(id),
-            INSPECT_TIMEOUT,
-            result ->
-                done.accept(
-                    result instanceof Result.Ok<Message> ok
-                            && ok.value() instanceof BlobMessage.Inspection copy
-                        ? List.of(toCopy(peer, copy))
-                        : List.of()));
+  private List<Peer> possibleHolders(BlobMessage.Found found, List<Peer> tracked) {
+    Map<Id, Peer> peers = new LinkedHashMap<>();
+    found.entry().holders().forEach(holder -> peers.put(holder.node().id(), holder.node()));
+    Peer self = node.ring().self();
+    Stream.of(List.of(self), found.sources(), tracked)
+        .flatMap(List::stream)
+        .filter(peer -> !peer.isClient() || peer.equals(self))
+        .forEach(peer -> peers.putIfAbsent(peer.id(), peer));
+    return List.copyOf(peers.values());
   }
 
-  private static BlobStatus.Copy toCopy(Peer peer, BlobMessage.Inspection copy) {
+  private Async<Optional<BlobStatus.Copy>> inspect(Peer peer, BlobId id) {
+    Message request = new BlobMessage.Inspect(id);
+    return done ->
+        node.routing()
+            .ask(
+                peer,
+                request,
+                INSPECT_TIMEOUT,
+                result -> done.accept(Result.ok(toCopy(peer, result))));
+  }
+
+  private static Optional<BlobStatus.Copy> toCopy(Peer peer, Result<Message> response) {
+    if (!(response instanceof Result.Ok<Message> ok
+        && ok.value() instanceof BlobMessage.Inspection copy)) {
+      return Optional.empty();
+    }
     String name =
         MemberSettings.isWord(copy.nodeName())
             ? copy.nodeName()
             : MemberSettings.defaultName(peer.id());
     BitSet pieces = BitSet.valueOf(copy.pieces().array());
-    return new BlobStatus.Copy(
-        peer.id().toString(), name, copy.isDurable(), copy.isPinned(), pieces);
-  }
-
-  /** Runs an operation for all inputs concurrently, and collects the results in input order. */
-  private static <T, R> void gather(
-      List<T> inputs, BiConsumer<T, Consumer<R>> operation, Consumer<List<R>> done) {
-    Map<Integer, R> results = new TreeMap<>();
-    if (inputs.isEmpty()) {
-      done.accept(List.of());
-    }
-    for (int i = 0; i < inputs.size(); i++) {
-      int index = i;
-      operation.accept(
-          inputs.get(index),
-          result -> {
-            results.put(index, result);
-            if (results.size() == inputs.size()) {
-              done.accept(List.copyOf(results.values()));
-            }
-          });
-    }
+    return Optional.of(
+        new BlobStatus.Copy(peer.id().toString(), name, copy.isDurable(), copy.isPinned(), pieces));
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.protocol.swarm.Tracker;
+import io.kringle.common.Async;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Id;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -78,32 +78,32 @@ public final class TrackerService {
   }
 
   /** Announces this node, and returns other peers of the blob. It never fails. */
-  public void announce(BlobId id, boolean isComplete, Consumer<Result<List<Peer>>> done) {
-    ask(
-        id,
-        new BlobMessage.Announce(id, isComplete, node.ring().self().endpoint().isDialable()),
-        sample -> {
-          boolean needsSources = !isComplete && sample.size() < SMALL_SAMPLE;
-          List<Peer> sources = needsSources ? catalog.knownSources(id) : List.of();
-          done.accept(
-              Result.ok(
-                  Stream.concat(sample.stream(), sources.stream())
-                      .filter(
-                          peer -> !peer.isClient() && !peer.id().equals(node.ring().self().id()))
-                      .distinct()
-                      .toList()));
-        });
+  public Async<List<Peer>> announce(BlobId id, boolean isComplete) {
+    Peer self = node.ring().self();
+    return ask(id, new BlobMessage.Announce(id, isComplete, self.endpoint().isDialable()))
+        .map(
+            sample -> {
+              boolean needsSources = !isComplete && sample.size() < SMALL_SAMPLE;
+              List<Peer> sources = needsSources ? catalog.knownSources(id) : List.of();
+              return Stream.concat(sample.stream(), sources.stream())
+                  .filter(peer -> !peer.isClient() && !peer.id().equals(self.id()))
+                  .distinct()
+                  .toList();
+            });
   }
 
   /** Sends a request to a blob's tracker. Without a response, the list of peers is empty. */
-  void ask(BlobId id, BlobMessage request, Consumer<List<Peer>> done) {
-    node.routing()
-        .ask(
-            key(id),
-            request,
-            TIMEOUT,
-            response ->
-                done.accept(peers(response).map(BlobMessage.Peers::peers).orElse(List.of())));
+  Async<List<Peer>> ask(BlobId id, BlobMessage request) {
+    return done ->
+        node.routing()
+            .ask(
+                key(id),
+                request,
+                TIMEOUT,
+                response ->
+                    done.accept(
+                        Result.ok(
+                            peers(response).map(BlobMessage.Peers::peers).orElse(List.of()))));
   }
 
   static Optional<BlobMessage.Peers> peers(Result<Message> response) {

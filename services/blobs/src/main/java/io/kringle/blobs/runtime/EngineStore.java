@@ -5,7 +5,9 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.LocalStore;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
@@ -31,16 +33,16 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   }
 
   @Override
-  public void fetch(Manifest manifest, boolean isDurable, Consumer<Result<Boolean>> done) {
-    BlobEngine.Purpose purpose = isDurable ? BlobEngine.Purpose.DURABLE : BlobEngine.Purpose.CACHE;
-    deliver(engine.fetch(manifest, purpose).thenApply(fetched -> true), done);
+  public Async<Boolean> fetch(Manifest manifest, boolean isDurable) {
+    Purpose purpose = isDurable ? Purpose.DURABLE : Purpose.CACHE;
+    return done -> deliver(engine.fetch(manifest, purpose).thenApply(fetched -> true), done);
   }
 
   @Override
   public void discard(List<BlobId> released, List<BlobId> deleted, Runnable done) {
     CompletableFuture<?>[] all =
         Stream.concat(
-                released.stream().map(id -> engine.release(id, BlobEngine.Purpose.DURABLE)),
+                released.stream().map(id -> engine.release(id, Purpose.DURABLE)),
                 deleted.stream().map(engine::remove))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new);

@@ -19,14 +19,14 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.BlobsLayer;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.blobs.runtime.net.BlobTracker;
+import io.kringle.common.Async;
 import io.kringle.common.Ranges;
-import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -46,7 +46,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -63,9 +62,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   final CallQueue calls;
 
   /** Empty on a simulated node, which has neither files nor sockets. */
-  private volatile Optional<Parts> parts = Optional.empty();
-
-  private record Parts(BlobEngine engine, Handlers handlers) {}
+  private volatile Optional<BlobEngine> installed = Optional.empty();
 
   /** A blob's description with its verified manifest. */
   private record Located(BlobInfo info, Manifest manifest) {}
@@ -77,7 +74,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   /** Sets the engine. Called at most once, before the node's first step. */
   void use(BlobEngine engine) {
-    parts = Optional.of(new Parts(engine, context.handlers()));
+    installed = Optional.of(engine);
   }
 
   @Override
@@ -126,11 +123,12 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
       BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
     Instant now = context.loopClock().now();
     return this.<BlobInfo>ask(
-            (layer, done) -> {
+            layer -> {
               if (!layer.isDialable()) {
                 upload.push();
               }
-              layer.catalog().put(upload.manifest(), now, copies, name, expected, done);
+              return done ->
+                  layer.catalog().put(upload.manifest(), now, copies, name, expected, done);
             })
         .whenComplete(
             (info, failure) -> {
@@ -168,7 +166,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   /** Skips an update that comes too soon or while the listener is busy, unless it is the last. */
   private LongConsumer throttle(Consumer<BlobProgress> listener, long length) {
-    Executor inOrder = parts.orElseThrow().handlers.inOrder("the progress listener of a blob");
+    Executor inOrder = context.handlers().inOrder("the progress listener of a blob");
     KringleClock clock = context.loopClock();
     AtomicLong lastNanos = new AtomicLong(clock.nanos() - PROGRESS_INTERVAL_NANOS);
     AtomicBoolean isBusy = new AtomicBoolean();
@@ -245,7 +243,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
           KringleException.Kind.UNAVAILABLE, "not all nodes of the ring could be listed; retry");
     }
     List<RingMember> members = list.members().stream().filter(filter).toList();
-    return ask((layer, done) -> layer.remote().distribute(id, members, done));
+    return ask(layer -> layer.remote().distribute(id, members));
   }
 
   @Override
@@ -255,11 +253,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public KringleFuture<BlobStatus> stat(String blob) {
-    return run(
-        engine -> {
-          check(blob);
-          return ask((layer, done) -> layer.remote().stat(blob, done));
-        });
+    return run(engine -> ask(blob, layer -> layer.remote().stat(blob)));
   }
 
   @Override
@@ -271,7 +265,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
           }
           Optional<BlobId> after = Optional.of(cursor).filter(BlobId::isValid).map(BlobId::new);
           BlobMessage.ListBlobs query = new BlobMessage.ListBlobs(after, limit);
-          return ask((layer, done) -> layer.catalog().list(query, done));
+          return ask(layer -> layer.catalog().list(query));
         });
   }
 
@@ -280,7 +274,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     return run(
         engine ->
             locate(engine, blob)
-                .thenCompose(found -> engine.fetch(found.manifest, BlobEngine.Purpose.PINNED)));
+                .thenCompose(found -> engine.fetch(found.manifest, Purpose.PINNED)));
   }
 
   @Override
@@ -288,17 +282,12 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     return run(
         engine ->
             lookup(blob)
-                .thenCompose(
-                    info -> engine.release(new BlobId(info.id()), BlobEngine.Purpose.PINNED)));
+                .thenCompose(info -> engine.release(new BlobId(info.id()), Purpose.PINNED)));
   }
 
   @Override
   public KringleFuture<Boolean> delete(String blob) {
-    return run(
-        engine -> {
-          check(blob);
-          return ask((layer, done) -> layer.delete(blob, done));
-        });
+    return run(engine -> ask(blob, layer -> layer.delete(blob)));
   }
 
   @Override
@@ -319,27 +308,26 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
       String name, Optional<String> expected, Optional<String> id) {
     return run(
         engine -> {
-          CatalogItem.checkName(name);
-          Optional<BlobId> from = expected.map(BlobId::new);
-          Optional<BlobId> to = id.map(BlobId::new);
-          return ask((layer, done) -> layer.catalog().moveName(name, from, to, done));
+          var move = new BlobMessage.MoveName(name, expected.map(BlobId::new), id.map(BlobId::new));
+          return ask(layer -> layer.catalog().moveName(move));
         });
   }
 
   @Override
   public CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete) {
-    return ask((layer, done) -> layer.tracker().announce(id, isComplete, done));
+    return ask(layer -> layer.tracker().announce(id, isComplete));
   }
 
-  private static void check(String blob) {
+  /** Runs a request about a blob, after checking the form of its id or name. */
+  private <T> KringleFuture<T> ask(String blob, Function<BlobsLayer, Async<T>> request) {
     if (!BlobId.isValid(blob)) {
       CatalogItem.checkName(blob);
     }
+    return ask(request);
   }
 
   private KringleFuture<BlobInfo> lookup(String blob) {
-    check(blob);
-    return this.<BlobMessage.Found>ask((layer, done) -> layer.catalog().lookup(blob, done))
+    return ask(blob, layer -> layer.catalog().lookup(blob))
         .thenApply(
             found -> {
               if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
@@ -355,23 +343,21 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   private CompletionStage<Located> locate(BlobEngine engine, String blob) {
     return lookup(blob)
         .thenCompose(
-            info ->
-                manifest(engine, new BlobId(info.id()))
-                    .thenApply(manifest -> new Located(info, manifest)));
+            info -> {
+              BlobId id = new BlobId(info.id());
+              return engine
+                  .find(id)
+                  .thenCompose(
+                      local ->
+                          local.isPresent()
+                              ? CompletableFuture.completedFuture(local.get().manifest())
+                              : ask(layer -> layer.catalog().manifest(id)))
+                  .thenApply(manifest -> new Located(info, manifest));
+            });
   }
 
-  private CompletionStage<Manifest> manifest(BlobEngine engine, BlobId id) {
-    return engine
-        .find(id)
-        .thenCompose(
-            local ->
-                local.isPresent()
-                    ? CompletableFuture.completedFuture(local.get().manifest())
-                    : this.<Manifest>ask((layer, done) -> layer.catalog().manifest(id, done)));
-  }
-
-  private <T> KringleFuture<T> ask(BiConsumer<BlobsLayer, Consumer<Result<T>>> request) {
-    return calls.ask((stack, done) -> request.accept(stack.layer(BlobsLayer.class), done));
+  private <T> KringleFuture<T> ask(Function<BlobsLayer, Async<T>> request) {
+    return calls.ask((stack, done) -> request.apply(stack.layer(BlobsLayer.class)).start(done));
   }
 
   /**
@@ -379,7 +365,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
    * completes, so that the application's callbacks never run on a thread of the engine.
    */
   private <T> KringleFuture<T> run(Function<BlobEngine, CompletionStage<T>> operation) {
-    if (parts.isEmpty()) {
+    if (installed.isEmpty()) {
       return calls.failed(
           new KringleException(
               KringleException.Kind.REFUSED,
@@ -387,7 +373,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     }
     return calls.validating(
         () -> {
-          CompletionStage<T> result = operation.apply(parts.orElseThrow().engine);
+          CompletionStage<T> result = operation.apply(installed.orElseThrow());
           return calls.expose(
               result
                   .handle((value, failure) -> calls.probe(stack -> true))
@@ -403,9 +389,9 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public void attach(ProtocolStack stack) {
-    if (parts.isPresent()) {
+    if (installed.isPresent()) {
       Executor steps = task -> calls.enter(stack, task);
-      stack.layer(BlobsLayer.class).attach(new EngineStore(parts.get().engine, steps));
+      stack.layer(BlobsLayer.class).attach(new EngineStore(installed.get(), steps));
       // A node that ends by a failure does not close its features.
       var unused = context.node().ended().whenComplete((ended, failure) -> close());
     }
@@ -413,11 +399,11 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
-    parts.ifPresent(present -> present.engine.metrics(metrics));
+    installed.ifPresent(present -> present.metrics(metrics));
   }
 
   @Override
   public void close() {
-    parts.ifPresent(present -> present.engine.close());
+    installed.ifPresent(BlobEngine::close);
   }
 }

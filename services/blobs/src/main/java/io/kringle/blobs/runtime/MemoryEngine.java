@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.common.Bytes;

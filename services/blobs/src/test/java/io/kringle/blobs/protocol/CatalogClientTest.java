@@ -33,8 +33,8 @@ class CatalogClientTest {
     Manifest forged = Manifest.of(1, Manifest.newDigest().digest(new byte[] {2}));
     List<Result<Manifest>> results = new ArrayList<>();
 
-    clientOfCatalogWith(genuine).manifest(genuine.id(), results::add);
-    clientOfCatalogWith(forged).manifest(genuine.id(), results::add);
+    clientOfCatalogWith(genuine).manifest(genuine.id()).start(results::add);
+    clientOfCatalogWith(forged).manifest(genuine.id()).start(results::add);
 
     assertThat(results)
         .map(result -> result.<Object>fold(Manifest::id, Failure::kind))

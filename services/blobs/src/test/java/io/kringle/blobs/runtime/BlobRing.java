@@ -10,7 +10,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
-import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.nio.file.Path;
@@ -144,7 +144,7 @@ abstract class BlobRing {
       disk(node)
           .files
           .values()
-          .removeIf(file -> file.isComplete && !file.marks.contains(BlobEngine.Purpose.DURABLE));
+          .removeIf(file -> file.isComplete && !file.marks.contains(Purpose.DURABLE));
     }
   }
 

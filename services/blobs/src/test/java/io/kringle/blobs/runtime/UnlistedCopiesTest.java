@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.BlobOptions;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Stored;
-import io.kringle.blobs.runtime.net.BlobEngine.Purpose;
+import io.kringle.blobs.runtime.disk.Purpose;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

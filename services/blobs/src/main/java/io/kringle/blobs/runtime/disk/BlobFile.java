@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -39,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class BlobFile {
   private final Manifest manifest;
   private final Context context;
+  private final PresentPieces present;
   private final Path data;
   private final StateFile state;
   private final Path manifestFile;
@@ -52,11 +52,8 @@ public final class BlobFile {
   private final Map<Integer, Object> owners = new ConcurrentHashMap<>();
 
   // Guarded by the monitor.
-  private final BitSet present = new BitSet();
   private final BitSet flags = new BitSet();
-  private long changes;
   private int holds;
-  private @Nullable KringleException downloadFailure;
 
   private volatile @Nullable KringleException removal;
   private volatile long lastUse;
@@ -75,6 +72,7 @@ public final class BlobFile {
   BlobFile(Manifest manifest, Context context) {
     this.manifest = manifest;
     this.context = context;
+    this.present = new PresentPieces(manifest);
     Path directory = context.directory().path();
     this.data = directory.resolve(manifest.id() + BlobDirectory.DATA);
     this.state = new StateFile(directory.resolve(manifest.id() + BlobDirectory.STATE), manifest);
@@ -95,14 +93,15 @@ public final class BlobFile {
     FileIo.repair(manifestFile, manifest.encode());
     synchronized (this) {
       flags.or(marks.get(0, PIECES));
-      present.or(marks.get(PIECES, PIECES + manifest.pieces()));
     }
+    BitSet pieces = marks.get(PIECES, PIECES + manifest.pieces());
+    pieces.stream().forEach(piece -> present.set(piece, piece + 1, true));
     lastUse = data.toFile().lastModified();
   }
 
   private synchronized BitSet marks() {
     BitSet marks = (BitSet) flags.clone();
-    present.stream().forEach(piece -> marks.set(PIECES + piece));
+    pieces().stream().forEach(piece -> marks.set(PIECES + piece));
     return marks;
   }
 
@@ -110,15 +109,15 @@ public final class BlobFile {
   private void set(int index, boolean value) {
     checkExists();
     state.set(index, value);
-    synchronized (this) {
-      if (index < PIECES) {
-        flags.set(index, value);
-      } else {
-        present.set(index - PIECES, value);
-        changes++;
-        notifyAll();
-      }
+    if (index < PIECES) {
+      setFlag(index, value);
+    } else {
+      present.set(index - PIECES, index - PIECES + 1, value);
     }
+  }
+
+  private synchronized void setFlag(int index, boolean value) {
+    flags.set(index, value);
   }
 
   public Manifest manifest() {
@@ -126,24 +125,21 @@ public final class BlobFile {
   }
 
   /** Returns a copy of the set of present pieces. */
-  public synchronized BitSet pieces() {
-    return (BitSet) present.clone();
+  public BitSet pieces() {
+    return present.snapshot();
   }
 
-  public synchronized boolean has(int piece) {
-    return present.get(piece);
+  public boolean has(int piece) {
+    return present.has(piece);
   }
 
-  public synchronized boolean isComplete() {
-    return present.cardinality() == manifest.pieces();
+  public boolean isComplete() {
+    return present.isComplete();
   }
 
   /** Returns the total length of the present pieces. */
-  public synchronized long presentBytes() {
-    int last = present.length() - 1;
-    return last < 0
-        ? 0
-        : (present.cardinality() - 1L) * manifest.pieceSize() + manifest.pieceLength(last);
+  long presentBytes() {
+    return present.bytes();
   }
 
   /** Returns whether the copy is complete and would survive a power loss. */
@@ -151,22 +147,22 @@ public final class BlobFile {
     return flags.get(SYNCED);
   }
 
-  public synchronized boolean isKept(KeepReason reason) {
-    return flags.get(indexOf(reason));
+  public synchronized boolean isKept(Purpose reason) {
+    return reason != Purpose.CACHE && flags.get(indexOf(reason));
   }
 
-  private static int indexOf(KeepReason reason) {
-    return reason == KeepReason.DURABLE ? DURABLE : PINNED;
+  private static int indexOf(Purpose reason) {
+    return reason == Purpose.DURABLE ? DURABLE : PINNED;
   }
 
   synchronized boolean isCache() {
-    return !isKept(KeepReason.DURABLE) && !isKept(KeepReason.PINNED);
+    return !isKept(Purpose.DURABLE) && !isKept(Purpose.PINNED);
   }
 
   /** Adds or removes a reason to keep the copy, also across restarts. Blocks. */
-  public void keep(KeepReason reason, boolean keep) {
+  public void keep(Purpose reason, boolean keep) {
     synchronized (writeLock) {
-      if (isKept(reason) == keep) {
+      if (reason == Purpose.CACHE || isKept(reason) == keep) {
         checkExists();
         return;
       }
@@ -178,12 +174,10 @@ public final class BlobFile {
 
   /** Syncs a complete copy, and returns {@link #isSynced}: false if a piece is missing. Blocks. */
   public boolean sync() {
-    long before;
-    synchronized (this) {
-      if (isSynced() || !isComplete()) {
-        return isSynced();
-      }
-      before = changes;
+    long before = present.changes();
+    boolean isSynced = isSynced();
+    if (isSynced || !isComplete()) {
+      return isSynced;
     }
     // A power loss or another program may have changed the data since a piece was marked.
     for (int piece = 0; piece < manifest.pieces(); piece++) {
@@ -198,17 +192,13 @@ public final class BlobFile {
     }
     List.of(data, manifestFile, context.directory().path()).forEach(FileIo::sync);
     synchronized (writeLock) {
-      if (changes() == before) {
+      if (present.changes() == before) {
         set(SYNCED, true);
         FileIo.sync(state.path());
         return true;
       }
     }
     return sync();
-  }
-
-  private synchronized long changes() {
-    return changes;
   }
 
   /** Starts to receive a piece, without blocking. A piece may have several writers at a time. */
@@ -271,23 +261,17 @@ public final class BlobFile {
       checkExists();
       owners.clear();
       FileIo.rename(content, data);
-      synchronized (this) {
-        present.set(0, manifest.pieces());
-        flags.clear(SYNCED);
-        changes++;
-        notifyAll();
-      }
+      setFlag(SYNCED, false);
+      present.set(0, manifest.pieces(), true);
       state.save(marks());
     }
     reservation.close();
   }
 
-  /** Verifies a piece for sending. Returns empty if the piece is missing or damaged. Blocks. */
-  public Optional<PieceRegion> serve(int piece) {
+  /** Verifies a piece for sending. Returns false if the piece is missing or damaged. Blocks. */
+  public boolean serve(int piece) {
     touch();
-    return verify(piece, (at, chunk) -> {})
-        ? Optional.of(new PieceRegion(data, manifest.offset(piece), manifest.pieceLength(piece)))
-        : Optional.empty();
+    return verify(piece, (at, chunk) -> {});
   }
 
   /**
@@ -330,7 +314,8 @@ public final class BlobFile {
     }
   }
 
-  Path data() {
+  /** Returns the file with the pieces, which disappears if the copy is deleted or evicted. */
+  public Path data() {
     return data;
   }
 
@@ -365,46 +350,8 @@ public final class BlobFile {
   }
 
   /** Fails readers that need a missing piece, until a piece arrives or the download is resumed. */
-  public synchronized void failReaders(@Nullable KringleException reason) {
-    downloadFailure = reason;
-    notifyAll();
-  }
-
-  /** Waits until one of the wanted pieces is present, and returns it. */
-  synchronized int awaitAny(BitSet wanted, Duration stallTimeout, Hold hold) {
-    long seen = -1;
-    long since = 0;
-    while (true) {
-      checkExists();
-      if (hold.released) {
-        throw new KringleException(Kind.CLOSED, "the stream is closed");
-      }
-      BitSet available = pieces();
-      available.and(wanted);
-      if (!available.isEmpty()) {
-        return available.nextSetBit(0);
-      }
-      if (downloadFailure != null) {
-        throw downloadFailure.withCurrentStack();
-      }
-      if (seen != changes) {
-        seen = changes;
-        since = System.nanoTime();
-      }
-      long left = TimeUnit.NANOSECONDS.convert(stallTimeout) - (System.nanoTime() - since);
-      if (left <= 0) {
-        throw new KringleException(
-            Kind.UNAVAILABLE,
-            "no piece of blob %s has arrived for %d s: no reachable node has piece %d"
-                .formatted(manifest.id(), stallTimeout.toSeconds(), wanted.nextSetBit(0)));
-      }
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw FileIo.interrupted();
-      }
-    }
+  public void failReaders(@Nullable KringleException reason) {
+    present.failReaders(reason);
   }
 
   /** Reserves space for the missing pieces, until the last hold is closed. */
@@ -426,12 +373,24 @@ public final class BlobFile {
 
   /** Marks a blob as in use, which exempts it from eviction, but not from deletion. */
   public final class Hold implements AutoCloseable {
-    private boolean released;
+    private volatile boolean released;
 
     private Hold() {}
 
     public BlobFile file() {
       return BlobFile.this;
+    }
+
+    /** Waits until one of the wanted pieces is present, and returns it. */
+    int awaitAny(BitSet wanted, Duration stallTimeout) {
+      return present.awaitAny(wanted, stallTimeout, this::checkOpen);
+    }
+
+    private void checkOpen() {
+      checkExists();
+      if (released) {
+        throw new KringleException(Kind.CLOSED, "the stream is closed");
+      }
     }
 
     /** Releases the blob, without blocking. Further calls have no effect. */
@@ -443,7 +402,7 @@ public final class BlobFile {
         }
         released = true;
         touch();
-        BlobFile.this.notifyAll();
+        present.wakeReaders();
         if (--holds > 0) {
           return;
         }
@@ -484,7 +443,7 @@ public final class BlobFile {
           return false;
         }
         removal = reason;
-        notifyAll();
+        present.wakeReaders();
       }
     }
     reservation.close();

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the blobs of one node on disk.
  *
- * <p>Copies without a {@link KeepReason} are a cache. When the cache exceeds its quota, or the disk
- * lacks space for a new blob, the least recently used copies are evicted. A copy that is
+ * <p>Copies that are neither durable nor pinned are a cache. When the cache exceeds its quota, or
+ * the disk lacks space for a new blob, the least recently used copies are evicted. A copy that is
  * {@linkplain BlobFile.Hold held} is never evicted, so the cache may exceed its quota until the
  * holds end.
  */

@@ -83,7 +83,7 @@ final class RangeReader extends InputStream {
       if (!file.has(piece)) {
         missingPiece.accept(piece);
       }
-      file.awaitAny(wanted, stallTimeout, hold);
+      hold.awaitAny(wanted, stallTimeout);
       if (!checksums.containsKey(start)) {
         checksums.clear();
         Map<Long, Long> unverified = new HashMap<>();

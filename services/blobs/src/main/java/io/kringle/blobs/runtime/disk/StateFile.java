@@ -7,7 +7,7 @@ import java.util.BitSet;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the marks of a copy: one byte each for the format version, the two {@link KeepReason}s and
+ * Stores the marks of a copy: one byte each for the format version, "durable", "pinned" and
  * "synced", then one byte per piece. The two values of a mark differ in four bits and neither is
  * zero, so a flipped bit or a lost block never reads as the other value. All methods block.
  */

@@ -72,7 +72,7 @@ final class TargetCopy {
     try (DiskSpace.Reservation reservation = space.new Reservation()) {
       reservation.growTo(manifest.length());
       while (!wanted.isEmpty()) {
-        int piece = file.awaitAny(wanted, stallTimeout, hold);
+        int piece = hold.awaitAny(wanted, stallTimeout);
         int length = manifest.pieceLength(piece);
         space.check(length);
         CRC32C checksum = new CRC32C();
@@ -124,10 +124,7 @@ final class TargetCopy {
   static KringleException keepsRotting(BlobFile file, int piece) {
     return new KringleException(
         Kind.CORRUPT,
-        "piece "
-            + piece
-            + " of "
-            + file.data()
-            + " is damaged again after a repair: check the disk");
+        "piece %d of %s is damaged again after a repair: check the disk"
+            .formatted(piece, file.data()));
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.blobs.runtime.net;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.node.spi.MetricsSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -21,16 +22,6 @@ import java.util.function.LongConsumer;
  * NO_SPACE}, {@code NOT_FOUND} if the blob is {@linkplain #remove removed}, or {@code CLOSED}.
  */
 public interface BlobEngine {
-
-  /** The reason for which a node keeps a copy. */
-  enum Purpose {
-    /** The copy may be evicted. Leaves the other marks as they are. */
-    CACHE,
-    /** The application has pinned the copy. */
-    PINNED,
-    /** The ring counts on the copy. */
-    DURABLE
-  }
 
   /** A complete local copy that is neither evicted nor removed until it is closed. */
   interface Upload {

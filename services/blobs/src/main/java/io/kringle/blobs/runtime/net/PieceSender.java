@@ -2,7 +2,6 @@ package io.kringle.blobs.runtime.net;
 
 import io.kringle.blobs.protocol.swarm.PeerSession;
 import io.kringle.blobs.runtime.disk.BlobFile;
-import io.kringle.blobs.runtime.disk.PieceRegion;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.DefaultFileRegion;
@@ -34,7 +33,9 @@ final class PieceSender {
   private final Supplier<PeerSession> session;
   private final BlobFile file;
   private final boolean isEncrypted;
-  private final Queue<Verified> queue = new ArrayDeque<>();
+
+  /** The pieces that are verified, and wait to be sent. */
+  private final Queue<Integer> queue = new ArrayDeque<>();
 
   /** The number of bytes of the queue's first piece that have been written. */
   private int offset;
@@ -42,8 +43,6 @@ final class PieceSender {
   private long credit;
   private long bytes;
   private boolean isBusy;
-
-  private record Verified(int piece, PieceRegion region) {}
 
   PieceSender(PieceTraffic traffic, Channel channel, Supplier<PeerSession> session, BlobFile file) {
     this.traffic = traffic;
@@ -58,17 +57,18 @@ final class PieceSender {
   }
 
   void send(int piece) {
-    CompletableFuture.supplyAsync(() -> file.serve(piece).orElse(null), traffic.disk)
-        .whenCompleteAsync((region, failure) -> verified(piece, region), traffic::onLoop);
+    CompletableFuture.supplyAsync(() -> file.serve(piece), traffic.disk)
+        .whenCompleteAsync(
+            (isIntact, failure) -> verified(piece, failure == null && isIntact), traffic::onLoop);
   }
 
   /** A piece that is rotten or unreadable ends the connection, so that the peer asks elsewhere. */
-  private void verified(int piece, @Nullable PieceRegion region) {
-    if (region == null) {
-      channel.close();
-    } else {
-      queue.add(new Verified(piece, region));
+  private void verified(int piece, boolean isIntact) {
+    if (isIntact) {
+      queue.add(piece);
       proceed();
+    } else {
+      channel.close();
     }
   }
 
@@ -85,7 +85,7 @@ final class PieceSender {
   }
 
   private int remaining() {
-    return file.manifest().pieceLength(queue.element().piece()) - offset;
+    return file.manifest().pieceLength(queue.element()) - offset;
   }
 
   private int writeChunk(int allowed) {
@@ -95,18 +95,18 @@ final class PieceSender {
     int max = Math.min(allowed, isEncrypted ? MAX_TLS_CHUNK : SwarmFrames.MAX_CHUNK);
     int length = (int) Math.min(credit, Math.min(max, remaining()));
     credit -= length;
-    Verified next = queue.element();
-    long position = next.region().position() + offset;
+    int piece = queue.element();
+    long position = file.manifest().offset(piece) + offset;
     ByteBuf frame =
         channel.alloc().directBuffer(2 * SwarmFrames.HEADER + (isEncrypted ? length : 0));
-    SwarmFrames.chunk(frame, next.piece(), length);
+    SwarmFrames.chunk(frame, piece, length);
     Object last = frame;
     if (!isEncrypted) {
       channel.write(frame, channel.voidPromise());
-      last = new DefaultFileRegion(next.region().path().toFile(), position, length);
+      last = new DefaultFileRegion(file.data().toFile(), position, length);
     } else {
       try {
-        read(next.region(), position, length, frame);
+        read(position, length, frame);
       } catch (IOException failure) {
         frame.release();
         channel.pipeline().fireExceptionCaught(failure);
@@ -117,11 +117,10 @@ final class PieceSender {
     return length;
   }
 
-  private static void read(PieceRegion region, long position, int length, ByteBuf into)
-      throws IOException {
-    try (FileChannel source = FileChannel.open(region.path())) {
+  private void read(long position, int length, ByteBuf into) throws IOException {
+    try (FileChannel source = FileChannel.open(file.data())) {
       if (into.writeBytes(source, position, length) != length) {
-        throw new EOFException(region.path() + " is truncated");
+        throw new EOFException(file.data() + " is truncated");
       }
     }
   }
@@ -137,7 +136,7 @@ final class PieceSender {
     traffic.counters.sent.add(length);
     if (remaining() == 0) {
       offset = 0;
-      session.get().pieceSent(queue.remove().piece());
+      session.get().pieceSent(queue.remove());
     }
     proceed();
   }

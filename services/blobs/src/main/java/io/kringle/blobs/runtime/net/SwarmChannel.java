@@ -27,19 +27,8 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   private static final Logger LOG = LoggerFactory.getLogger(SwarmChannel.class);
   private static final int MAX_UNSENT_BYTES = 1 << 20;
 
-  /** Gives a connection access to the node's copies of blobs. */
-  interface Copies {
-    /** Opens a complete copy in the swarm, if there is one, because a peer asks for it. */
-    void wanted(BlobId blob);
-
-    /** Returns the copy of a blob that is open in the swarm. */
-    BlobFile file(BlobId blob);
-
-    void writeFailed(BlobFile file, Throwable failure);
-  }
-
   private final PieceTraffic traffic;
-  private final Copies copies;
+  private final SwarmLoop swarm;
   private final Function<PeerConnection, PeerSession> start;
   private @Nullable Channel channel;
   private @Nullable PeerSession session;
@@ -52,9 +41,9 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   private boolean hasFailed;
 
   /** {@code start} returns the session when the channel is ready. */
-  SwarmChannel(PieceTraffic traffic, Copies copies, Function<PeerConnection, PeerSession> start) {
-    this.traffic = traffic;
-    this.copies = copies;
+  SwarmChannel(SwarmLoop swarm, Function<PeerConnection, PeerSession> start) {
+    this.traffic = swarm.traffic;
+    this.swarm = swarm;
     this.start = start;
   }
 
@@ -72,15 +61,11 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   @Override
   public void send(SwarmMessage message) {
     if (message instanceof SwarmMessage.Hello hello) {
-      BlobFile file = copies.file(hello.blob());
+      BlobFile file = swarm.file(hello.blob());
       sender = new PieceSender(traffic, channel(), this::session, file);
       receiver =
           new PieceReceiver(
-              traffic,
-              channel(),
-              this::session,
-              file,
-              failure -> copies.writeFailed(file, failure));
+              traffic, channel(), this::session, file, failure -> swarm.writeFailed(file, failure));
     } else if (message instanceof SwarmMessage.Request request) {
       greeted(receiver).requested(request.pieces());
     }
@@ -151,7 +136,7 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
       }
       SwarmMessage message = SwarmFrames.read(type, body);
       if (message instanceof SwarmMessage.Hello hello && sender == null) {
-        copies.wanted(hello.blob());
+        swarm.wanted(hello.blob());
       }
       session().received(message);
     }

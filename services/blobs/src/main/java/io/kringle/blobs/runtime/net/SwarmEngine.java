@@ -2,8 +2,6 @@ package io.kringle.blobs.runtime.net;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.kringle.KringleException;
-import io.kringle.KringleException.Kind;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
@@ -12,8 +10,7 @@ import io.kringle.blobs.protocol.swarm.SwarmConfig;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.blobs.runtime.disk.BlobFile.Hold;
 import io.kringle.blobs.runtime.disk.BlobStore;
-import io.kringle.blobs.runtime.disk.KeepReason;
-import io.kringle.node.spi.ApiFailures;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.transport.tcp.SideConnections;
@@ -27,17 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,12 +56,10 @@ public final class SwarmEngine implements BlobEngine {
   private final SideProtocol protocol;
   private final EngineThreads threads = new EngineThreads();
   private final PieceTraffic.Counters counters = new PieceTraffic.Counters();
-  private final Set<Runnable> abortPending = ConcurrentHashMap.newKeySet();
-  private final Set<Protection> uploads = ConcurrentHashMap.newKeySet();
+  private final Uploads uploads = new Uploads(this::inSwarm);
   private final Object storeLock = new Object();
   private volatile @Nullable BlobStore store;
   private volatile @Nullable SwarmLoop swarm;
-  private volatile boolean closed;
 
   SwarmEngine(
       BlobsConfig config,
@@ -119,7 +109,7 @@ public final class SwarmEngine implements BlobEngine {
               this::file,
               (peer, handler) -> sides.dial(protocol, peer, handler));
       swarm = present;
-      if (closed) {
+      if (threads.isClosed()) {
         closeSwarm();
       }
     }
@@ -134,8 +124,8 @@ public final class SwarmEngine implements BlobEngine {
   /** Returns the store. Blocks while it loads the blobs of earlier runs. */
   private BlobStore store() {
     synchronized (storeLock) {
-      if (closed) {
-        throw closedFailure();
+      if (threads.isClosed()) {
+        throw EngineThreads.closedFailure();
       }
       BlobStore present = store;
       if (present == null) {
@@ -173,59 +163,18 @@ public final class SwarmEngine implements BlobEngine {
     }
   }
 
-  private static KringleException closedFailure() {
-    return new KringleException(Kind.CLOSED, "the node has stopped");
-  }
-
-  /** Returns a future that {@link #close} fails. */
-  private <T> CompletableFuture<T> newPending() {
-    CompletableFuture<T> future = new CompletableFuture<>();
-    Runnable abort = () -> future.completeExceptionally(closedFailure());
-    abortPending.add(abort);
-    future.whenComplete((value, failure) -> abortPending.remove(abort));
-    if (closed) {
-      abort.run();
-    }
-    return future;
-  }
-
-  private <T> CompletableFuture<T> run(Executor pool, Supplier<T> task) {
-    CompletableFuture<T> result = newPending();
-    try {
-      CompletableFuture.supplyAsync(task, pool)
-          .thenAccept(result::complete)
-          .exceptionally(
-              failure -> {
-                result.completeExceptionally(ApiFailures.of(failure));
-                return null;
-              });
-    } catch (RejectedExecutionException full) {
-      String message =
-          "this node runs the maximum of %d blob transfers or %d other blob operations; retry later"
-              .formatted(EngineThreads.MAX_COPIES, EngineThreads.MAX_QUEUED_CHANGES);
-      result.completeExceptionally(
-          closed ? closedFailure() : new KringleException(Kind.OVERLOADED, message));
-    }
-    return result;
-  }
-
-  private CompletableFuture<Void> change(Runnable task) {
-    return run(
-        threads.changes,
-        () -> {
-          task.run();
-          return null;
-        });
-  }
-
   @Override
   public CompletionStage<Upload> ingest(Path file) {
-    return run(threads.copies, () -> upload(hashed -> store().ingest(file, bytes -> {}, hashed)));
+    return threads.run(
+        threads.copies, () -> uploads.open(hashed -> store().ingest(file, bytes -> {}, hashed)));
   }
 
   @Override
   public CompletionStage<Upload> ingest(InputStream content) {
-    return run(threads.copies, () -> upload(hashed -> store().ingest(content, bytes -> {}, hashed)))
+    return threads
+        .run(
+            threads.copies,
+            () -> uploads.open(hashed -> store().ingest(content, bytes -> {}, hashed)))
         .whenComplete((upload, failure) -> closeQuietly(content));
   }
 
@@ -237,64 +186,11 @@ public final class SwarmEngine implements BlobEngine {
     }
   }
 
-  /**
-   * Protects the copy before the store adopts it, because the removal that follows an earlier
-   * deletion of the same content may still be under way.
-   */
-  private Upload upload(Function<Consumer<BlobId>, Hold> ingest) {
-    Protection protection = new Protection();
-    try {
-      Hold hold = ingest.apply(protection::start);
-      inSwarm(loop -> loop.ingested(hold.file().manifest().id()));
-      return new HeldUpload(hold, protection);
-    } catch (RuntimeException failure) {
-      protection.end();
-      throw failure;
-    }
-  }
-
-  /** Makes {@link #remove} spare the blob of an upload. */
-  private final class Protection {
-    private volatile @Nullable BlobId id;
-
-    void start(BlobId hashed) {
-      synchronized (uploads) {
-        id = hashed;
-        uploads.add(this);
-      }
-    }
-
-    void push(BlobId blob) {
-      inSwarm(loop -> loop.push(blob, () -> uploads.contains(this)));
-    }
-
-    void end() {
-      uploads.remove(this);
-    }
-  }
-
-  private record HeldUpload(Hold hold, Protection protection) implements Upload {
-    @Override
-    public Manifest manifest() {
-      return hold.file().manifest();
-    }
-
-    @Override
-    public void push() {
-      protection.push(manifest().id());
-    }
-
-    @Override
-    public void close() {
-      protection.end();
-      hold.close();
-    }
-  }
-
   /** Creates or resumes a copy, and holds it until the stage of {@code work} completes. */
   private <T> CompletionStage<T> holding(
       Manifest manifest, Function<BlobFile, CompletionStage<T>> work) {
-    return run(
+    return threads
+        .run(
             threads.changes,
             () -> {
               Hold hold = store().create(manifest);
@@ -309,7 +205,7 @@ public final class SwarmEngine implements BlobEngine {
     if (file.isComplete()) {
       return completedFuture(null);
     }
-    CompletableFuture<Void> done = newPending();
+    CompletableFuture<Void> done = threads.newPending();
     inSwarm(loop -> loop.download(file, done));
     return done;
   }
@@ -317,14 +213,15 @@ public final class SwarmEngine implements BlobEngine {
   @Override
   public CompletionStage<Void> fetch(Manifest manifest, Purpose purpose) {
     if (purpose == Purpose.CACHE) {
-      return change(() -> store().requireFitsCache(manifest))
+      return threads
+          .change(() -> store().requireFitsCache(manifest))
           .thenCompose(fits -> holding(manifest, this::download))
-          .thenCompose(done -> change(() -> store().requireRetained(manifest.id())));
+          .thenCompose(done -> threads.change(() -> store().requireRetained(manifest.id())));
     }
     return holding(
         manifest,
         file -> {
-          mark(file, purpose, true);
+          file.keep(purpose, true);
           return downloadAndSync(file);
         });
   }
@@ -333,14 +230,9 @@ public final class SwarmEngine implements BlobEngine {
   private CompletionStage<Void> downloadAndSync(BlobFile file) {
     return download(file)
         .thenCompose(
-            done -> file.isSynced() ? completedFuture(true) : run(threads.copies, file::sync))
+            done ->
+                file.isSynced() ? completedFuture(true) : threads.run(threads.copies, file::sync))
         .thenCompose(isSynced -> isSynced ? completedFuture(null) : downloadAndSync(file));
-  }
-
-  private static void mark(BlobFile file, Purpose purpose, boolean keep) {
-    if (purpose != Purpose.CACHE) {
-      file.keep(purpose == Purpose.PINNED ? KeepReason.PINNED : KeepReason.DURABLE, keep);
-    }
   }
 
   @Override
@@ -348,7 +240,7 @@ public final class SwarmEngine implements BlobEngine {
     if (purpose == Purpose.DURABLE) {
       LOG.info("the copy of the blob {} is no longer needed as a durable copy", id);
     }
-    return change(() -> store().find(id).ifPresent(file -> mark(file, purpose, false)));
+    return threads.change(() -> store().find(id).ifPresent(file -> file.keep(purpose, false)));
   }
 
   /** {@inheritDoc} A failure of the download reaches the copy through the file. */
@@ -358,7 +250,7 @@ public final class SwarmEngine implements BlobEngine {
         manifest,
         file -> {
           download(file);
-          return run(
+          return threads.run(
               threads.copies,
               () -> {
                 file.copyTo(target, config.stallTimeout(), progress);
@@ -393,19 +285,22 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> remove(BlobId id) {
-    return change(
-        () -> {
-          synchronized (uploads) {
-            if (uploads.stream().noneMatch(upload -> id.equals(upload.id)) && store().delete(id)) {
-              removed(id);
-            }
-          }
-        });
+    return threads.change(
+        () ->
+            uploads.unlessOpen(
+                id,
+                () -> {
+                  if (store().delete(id)) {
+                    removed(id);
+                  }
+                }));
   }
 
   @Override
   public CompletionStage<Void> erase(List<BlobId> ids) {
-    return ids.isEmpty() ? completedFuture(null) : change(() -> ids.forEach(store()::erase));
+    return ids.isEmpty()
+        ? completedFuture(null)
+        : threads.change(() -> ids.forEach(store()::erase));
   }
 
   @Override
@@ -421,22 +316,19 @@ public final class SwarmEngine implements BlobEngine {
   /** Uses a thread only to load the blobs of an earlier run. */
   private <T> CompletionStage<T> query(T withoutBlobs, Function<BlobStore, T> query) {
     BlobStore present = store;
-    if (closed) {
-      return CompletableFuture.failedFuture(closedFailure());
+    if (threads.isClosed()) {
+      return CompletableFuture.failedFuture(EngineThreads.closedFailure());
     } else if (present != null) {
       return completedFuture(query.apply(present));
     }
     return directory.filter(Files::exists).isPresent()
-        ? run(threads.changes, () -> query.apply(store()))
+        ? threads.run(threads.changes, () -> query.apply(store()))
         : completedFuture(withoutBlobs);
   }
 
   private static LocalCopy describe(BlobFile file) {
     return new LocalCopy(
-        file.manifest(),
-        file.pieces(),
-        file.isKept(KeepReason.DURABLE),
-        file.isKept(KeepReason.PINNED));
+        file.manifest(), file.pieces(), file.isKept(Purpose.DURABLE), file.isKept(Purpose.PINNED));
   }
 
   @Override
@@ -457,9 +349,8 @@ public final class SwarmEngine implements BlobEngine {
    */
   @Override
   public void close() {
-    closed = true;
     sides.unregister(protocol);
-    abortPending.forEach(Runnable::run);
+    threads.abort();
     closeSwarm();
     threads.close();
     synchronized (storeLock) {

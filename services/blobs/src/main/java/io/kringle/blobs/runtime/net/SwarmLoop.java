@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 // Justification: announcements and verifications are repeated, so their failures need no handling.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class SwarmLoop implements SwarmHost, SwarmChannel.Copies {
+final class SwarmLoop implements SwarmHost {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLoop.class);
   private static final Duration IDLE = Duration.ofMinutes(5);
   private static final Duration FIRST_PUSH_DELAY = Duration.ofMillis(20);
@@ -200,21 +200,20 @@ final class SwarmLoop implements SwarmHost, SwarmChannel.Copies {
   }
 
   ChannelHandler accept(Peer from) {
-    return new SwarmChannel(traffic, this, connection -> swarms.accept(from, connection));
+    return new SwarmChannel(this, connection -> swarms.accept(from, connection));
   }
 
-  @Override
-  public void wanted(BlobId blob) {
+  /** Opens a copy in the swarm, if there is one, because a peer asks for it. */
+  void wanted(BlobId blob) {
     open(blob);
   }
 
-  @Override
-  public BlobFile file(BlobId blob) {
+  /** Returns the copy of a blob that is open in the swarm. */
+  BlobFile file(BlobId blob) {
     return Objects.requireNonNull(open.get(blob)).file;
   }
 
-  @Override
-  public void writeFailed(BlobFile file, Throwable failure) {
+  void writeFailed(BlobFile file, Throwable failure) {
     OpenBlob blob = open.get(file.manifest().id());
     if (blob != null && blob.file == file) {
       close(file.manifest().id(), ApiFailures.of(failure));
@@ -253,7 +252,6 @@ final class SwarmLoop implements SwarmHost, SwarmChannel.Copies {
   public void dial(Peer peer, PeerSession session) {
     SwarmChannel handler =
         new SwarmChannel(
-            traffic,
             this,
             connection -> {
               session.connected(connection);

@@ -48,7 +48,7 @@ class BlobFileTest extends DiskFixture {
         } else {
           assertThat(writers[who].finish()).isEqualTo(who == 0 ? Outcome.STORED : Outcome.CORRUPT);
         }
-        assertThat(file.serve(0).isPresent()).isEqualTo(steps[0] == 3);
+        assertThat(file.serve(0)).isEqualTo(steps[0] == 3);
       }
       assertThat(Files.readAllBytes(file.data())).isEqualTo(Arrays.copyOf(content, PIECE));
       assertThat(store.delete(file.manifest().id())).isTrue();
@@ -69,7 +69,7 @@ class BlobFileTest extends DiskFixture {
 
     assertThat(overlong.finish()).isEqualTo(Outcome.CORRUPT);
     assertThat(repeated.finish()).isEqualTo(Outcome.DUPLICATE);
-    assertThat(file.serve(1)).contains(new PieceRegion(file.data(), PIECE, PIECE));
+    assertThat(file.serve(1)).isTrue();
   }
 
   @Test
@@ -80,7 +80,7 @@ class BlobFileTest extends DiskFixture {
     rot(file, PIECE);
     rot(file, 3 * PIECE);
 
-    assertThat(file.serve(0)).isEmpty();
+    assertThat(file.serve(0)).isFalse();
     assertThat(file.isSynced()).isFalse();
     try (InputStream in = file.read(PIECE, 9, PATIENT, piece -> receive(file, content, piece))) {
       assertThat(in).hasBinaryContent(Arrays.copyOfRange(content, PIECE, PIECE + 9));
@@ -93,7 +93,7 @@ class BlobFileTest extends DiskFixture {
     assertThat(list(root)).containsExactly(directory());
     restart();
     assertThat(find(content).pieces().stream()).containsExactly(1, 2);
-    assertThat(put(content).serve(0)).isPresent();
+    assertThat(put(content).serve(0)).isTrue();
   }
 
   @Test
@@ -133,7 +133,7 @@ class BlobFileTest extends DiskFixture {
   @Test
   void theScrubberFindsDamageInKeptCopiesOnly() throws IOException {
     BlobFile durable = put(content);
-    durable.keep(KeepReason.DURABLE, true);
+    durable.keep(Purpose.DURABLE, true);
     rot(durable, 2 * PIECE);
     rot(put(content(2, PIECE)), 0);
     NavigableMap<BlobId, BlobFile> files = new ConcurrentSkipListMap<>();

@@ -112,13 +112,13 @@ class BlobStoreTest extends DiskFixture {
   void evictionTakesTheLeastRecentlyUsedAndSparesKeptAndHeldCopies() {
     List<BlobFile> files =
         IntStream.range(0, 5).mapToObj(seed -> put(content(seed, PIECE))).toList();
-    files.get(0).keep(KeepReason.DURABLE, true);
-    files.get(1).keep(KeepReason.PINNED, true);
+    files.get(0).keep(Purpose.DURABLE, true);
+    files.get(1).keep(Purpose.PINNED, true);
     restart(3 * PIECE, 0);
     List<BlobId> ids = files.stream().map(file -> file.manifest().id()).toList();
     BlobFile.Hold held = store.hold(ids.get(2)).orElseThrow();
     store.hold(ids.get(4)).orElseThrow().close();
-    assertThat(store.find(ids.get(3)).orElseThrow().serve(0)).isPresent();
+    assertThat(store.find(ids.get(3)).orElseThrow().serve(0)).isTrue();
 
     put(content(5, PIECE));
     store.trim();
@@ -168,7 +168,7 @@ class BlobStoreTest extends DiskFixture {
   void theStateFileHasAStableFormat() {
     byte[] content = content(1, 3 * PIECE);
     BlobFile file = store.create(manifest(content)).file();
-    file.keep(KeepReason.PINNED, true);
+    file.keep(Purpose.PINNED, true);
     receive(file, content, 1);
 
     assertThat(directory().resolve(file.manifest().id() + ".state"))

@@ -49,7 +49,7 @@ class DamagedFilesTest extends DiskFixture {
 
   @Test
   void bitFlipInMetadataFileLosesNeitherDataNorPin() throws IOException {
-    put(content).keep(KeepReason.PINNED, true);
+    put(content).keep(Purpose.PINNED, true);
     for (Path side : List.of(file(".manifest"), file(".state"))) {
       byte[] intact = Files.readAllBytes(side);
       int step = side.equals(file(".state")) ? 1 : 37;
@@ -61,7 +61,7 @@ class DamagedFilesTest extends DiskFixture {
         restart(0, 0);
         store.trim();
 
-        assertThat(find(content).isKept(KeepReason.PINNED)).isTrue();
+        assertThat(find(content).isKept(Purpose.PINNED)).isTrue();
         assertThat(find(content).isComplete()).isTrue();
         assertThat(file(".manifest")).hasBinaryContent(manifest(content).encode());
       }
@@ -72,7 +72,7 @@ class DamagedFilesTest extends DiskFixture {
   @EnumSource
   void damageIsNoticedLongBeforeTheNextScrub(Damage damage) throws IOException {
     long start = System.nanoTime();
-    put(content).keep(KeepReason.DURABLE, true);
+    put(content).keep(Purpose.DURABLE, true);
 
     damage.apply(file(".data"));
     // File times are too coarse to order writes within one millisecond.
@@ -85,7 +85,7 @@ class DamagedFilesTest extends DiskFixture {
 
   @Test
   void dataThatChangedWhileTheNodeWasDownIsNotSynced() throws IOException {
-    put(content).keep(KeepReason.DURABLE, true);
+    put(content).keep(Purpose.DURABLE, true);
     Damage.REPLACED.apply(file(".data"));
     Files.setLastModifiedTime(file(".state"), FileTime.fromMillis(0));
 
@@ -105,13 +105,13 @@ class DamagedFilesTest extends DiskFixture {
     store.trim();
 
     assertThat(find(content).isComplete()).isTrue();
-    assertThat(KeepReason.values()).allMatch(find(content)::isKept);
+    assertThat(List.of(Purpose.DURABLE, Purpose.PINNED)).allMatch(find(content)::isKept);
   }
 
   @Test
   void goodPiecesWaitForTheirManifest() throws IOException {
     BlobFile before = put(content);
-    before.keep(KeepReason.PINNED, true);
+    before.keep(Purpose.PINNED, true);
     rot(before, PIECE);
     Damage.TRUNCATED.apply(file(".manifest"));
     restart();
@@ -124,7 +124,7 @@ class DamagedFilesTest extends DiskFixture {
     BlobFile after = store.create(manifest(content)).file();
 
     assertThat(after.pieces().stream()).containsExactly(0, 2, 3);
-    assertThat(after.isKept(KeepReason.PINNED)).isTrue();
+    assertThat(after.isKept(Purpose.PINNED)).isTrue();
     assertThat(store.usage().strayFiles()).isZero();
   }
 
@@ -195,7 +195,7 @@ class DamagedFilesTest extends DiskFixture {
     BlobFile file = put(content);
     Files.write(file.data(), Arrays.copyOf(content, PIECE));
 
-    assertThat(file.serve(2)).isEmpty();
+    assertThat(file.serve(2)).isFalse();
 
     assertThat(file.pieces().stream()).containsExactly(0);
   }

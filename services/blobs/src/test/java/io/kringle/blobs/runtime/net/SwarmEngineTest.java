@@ -9,7 +9,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.swarm.SwarmMessage;
-import io.kringle.blobs.runtime.net.BlobEngine.Purpose;
+import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
 import io.kringle.common.Bytes;
 import io.kringle.ring.Peer;
