@@ -192,8 +192,8 @@ public final class CollectionView {
             ? proposed.item()
             : collections
                 .item(collection, key)
-                .map(value -> new StoredItems.Encoded(key, value, codec).decode());
-    return item.map(found -> StoredItems.cast(type, key, found));
+                .map(value -> new EncodedItem(key, value, codec).decode());
+    return item.map(found -> EncodedItem.cast(type, key, found));
   }
 
   /** Returns the item as it will be after this batch. */
@@ -244,7 +244,7 @@ public final class CollectionView {
     Map<String, Message> items = new TreeMap<>();
     for (ItemCollections.Item item : stored) {
       if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
-        new StoredItems.Encoded(item.key(), item.value(), codec)
+        new EncodedItem(item.key(), item.value(), codec)
             .read(type)
             .ifPresent(value -> items.put(item.key(), value));
       }

@@ -125,7 +125,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
       return Optional.empty();
     }
     Message original =
-        new StoredItems.Encoded(item.key(), item.value(), host.codec())
+        new EncodedItem(item.key(), item.value(), host.codec())
             .salvage(Message.class)
             .orElseGet(() -> new UnknownMessage(0));
     return definition

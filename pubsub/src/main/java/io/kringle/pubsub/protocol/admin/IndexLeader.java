@@ -13,11 +13,11 @@ import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.EncodedItem;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.service.ServiceState;
-import io.kringle.replication.service.StoredItems.Encoded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -69,7 +69,7 @@ record IndexLeader(ServiceContext context) implements ServiceState {
 
   /** Skips an entry that a later release has written in a form that is unknown here. */
   private Result<IndexPage> page(ReadIndex read) {
-    List<Encoded> found = new ArrayList<>();
+    List<EncodedItem> found = new ArrayList<>();
     String after = read.after();
     if (after.isEmpty() && !read.prefix().isEmpty()) {
       after = read.prefix();
@@ -77,8 +77,8 @@ record IndexLeader(ServiceContext context) implements ServiceState {
     }
     // Most prefixes match few entries, so start with a small read.
     for (int bytes : new int[] {FIRST_READ_BYTES, READ_BYTES}) {
-      List<Encoded> items = context.stored().page(after, bytes);
-      List<Encoded> matching =
+      List<EncodedItem> items = context.stored().page(after, bytes);
+      List<EncodedItem> matching =
           items.stream().takeWhile(item -> item.key().startsWith(read.prefix())).toList();
       found.addAll(matching);
       if (items.isEmpty() || matching.size() < items.size()) {

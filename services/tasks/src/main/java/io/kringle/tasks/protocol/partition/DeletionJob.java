@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.StoredItems;
+import io.kringle.replication.service.EncodedItem;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskMessage;
@@ -82,10 +82,9 @@ final class DeletionJob implements BulkJobs.Batches {
     int items = 0;
     boolean isAtEnd = false;
     for (int pages = 0; pages < MAX_BATCH_PAGES && items < MAX_BATCH_ITEMS && !isAtEnd; pages++) {
-      List<StoredItems.Encoded> page = partition.context.stored().page(after, PAGE_BYTES);
+      List<EncodedItem> page = partition.context.stored().page(after, PAGE_BYTES);
       isAtEnd = page.isEmpty();
-      for (StoredItems.Encoded item :
-          page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
+      for (EncodedItem item : page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
         items++;
         after = item.key();
         if (!after.equals(PartitionKeys.METADATA) && !after.equals(PartitionKeys.JOB)) {
