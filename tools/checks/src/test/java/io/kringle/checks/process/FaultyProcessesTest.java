@@ -69,8 +69,8 @@ class FaultyProcessesTest {
       assertThat(ring.hasBrokenDown()).isFalse();
       assertThat(faults.kills()).isPositive();
       assertThat(faults.pauses()).isPositive();
-      assertThat(count.get("Read")).isGreaterThan(SECONDS * MIN_SERVED);
-      assertThat(count.get("Written")).isGreaterThan(SECONDS * MIN_SERVED);
+      assertThat(count.get("Read")).isGreaterThan((long) SECONDS * MIN_SERVED);
+      assertThat(count.get("Written")).isGreaterThan((long) SECONDS * MIN_SERVED);
     }
   }
 
