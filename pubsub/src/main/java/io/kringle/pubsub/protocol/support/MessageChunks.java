@@ -139,16 +139,15 @@ public final class MessageChunks {
     while (reading < MAX_CONCURRENT_READS && !waiting.isEmpty()) {
       reading++;
       ReadKey key = waiting.remove();
-      readChunks(key, ByteBuffer.allocate(key.manifest().size()), 0)
-          .start(whole -> end(key, whole));
+      readChunks(key, new byte[key.manifest().size()], 0).start(whole -> end(key, whole));
     }
   }
 
-  /** Appends the chunks from {@code number} on to the message. */
-  private Async<Optional<Bytes>> readChunks(ReadKey key, ByteBuffer message, int number) {
+  /** Copies the chunks from {@code number} on into the message. */
+  private Async<Optional<Bytes>> readChunks(ReadKey key, byte[] message, int number) {
     ChunkManifest manifest = key.manifest();
     if (number == manifest.chunks().size()) {
-      Bytes whole = Bytes.of(message.array());
+      Bytes whole = Bytes.of(message);
       boolean isSame = ChunkManifest.checksumOf(whole) == manifest.checksum();
       return Async.of(isSame ? Optional.of(whole) : Optional.empty());
     }
@@ -161,9 +160,12 @@ public final class MessageChunks {
               !items.isEmpty()
                   && items.get(0).sequence() == chunk
                   && items.get(0).payload().size() == manifest.chunkBytes(number);
-          return isKept
-              ? readChunks(key, message.put(items.get(0).payload().array()), number + 1)
-              : Async.of(Optional.empty());
+          if (!isKept) {
+            return Async.of(Optional.empty());
+          }
+          byte[] bytes = items.get(0).payload().array();
+          System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
+          return readChunks(key, message, number + 1);
         });
   }
 
