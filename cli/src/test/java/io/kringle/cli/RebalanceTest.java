@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -96,6 +97,7 @@ class RebalanceTest {
   }
 
   @Test
+  @Tag("long")
   void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
     try (Kringle mover = Kringle.builder().name("mover").http("127.0.0.1:0").startAndWait();
         Kringle second = startAt(0.1, mover);

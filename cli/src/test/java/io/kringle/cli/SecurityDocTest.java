@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code docs/security.md} tells people to type does what it says. */
+@Tag("long")
 class SecurityDocTest {
   private static final Path DOCUMENT = Checkout.root().resolve("docs/security.md");
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -110,6 +111,7 @@ final class RollingUpdateTest {
 
   @ParameterizedTest
   @MethodSource("updates")
+  @Tag("long")
   void twoUpdatesInARowLoseNothing(int nodes, Disks disks, Update update) {
     try (SimulatedRing<Kringle> ring = filled(builder(disks, nodes))) {
       for (int round = 0; round < 2; round++) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -99,6 +100,7 @@ class OrderServiceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void noOrderIsLostOrDoubledByACrashAndAPartition(long seed) {
     try (SimulatedRing<OrderService> ring = start(seed)) {
       for (int node = 0; node < CUSTOMERS; node++) {
@@ -193,6 +195,7 @@ class OrderServiceTest {
   }
 
   @Test
+  @Tag("long")
   void theSweepShipsAnOrderThatUsedUpItsAttempts() {
     try (SimulatedRing<OrderService> ring = start(1)) {
       carrierIsDown = true;

@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,6 +48,7 @@ public final class AbsentFeatureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sagas", "sagas tasks blobs"})
+  @Tag("long")
   void remainingFeaturesWorkWhenFeatureModuleIsMissing(String features)
       throws IOException, InterruptedException {
     String[] absent = features.split(" ");

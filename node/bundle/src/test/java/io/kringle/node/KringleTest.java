@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -279,6 +280,7 @@ class KringleTest {
   }
 
   @Test
+  @Tag("long")
   void leaveFailsAndNodeStaysAfterInternalFailure() {
     Kringle first = start(Kringle.builder());
     Kringle leaver = start(Kringle.builder().seeds(first.endpoint()));

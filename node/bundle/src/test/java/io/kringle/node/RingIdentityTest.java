@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ final class RingIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void lateDiscoveredFounderJoinsIfEmptyElseReportsNotReady(@TempDir Path data) {
     String other = FreeAddresses.of(1).get(0);
     KringleBuilder member =

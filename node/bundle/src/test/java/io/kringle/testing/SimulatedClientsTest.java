@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of a simulated ring: what they see, what they survive, and what they cost. */
@@ -153,6 +154,7 @@ class SimulatedClientsTest {
   }
 
   @Test
+  @Tag("long")
   void beyondOneLeafSetEachRequestGoesStraightToItsOwnerAndIsHandledOnce() {
     List<String> handled = new ArrayList<>();
     try (SimulatedRing<Kringle> ring =
@@ -192,6 +194,7 @@ class SimulatedClientsTest {
   }
 
   @Test
+  @Tag("long")
   void aThousandClientsSurviveTheLossOfAllTheirSeeds() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       List<Integer> clients = IntStream.range(0, 1_000).mapToObj(i -> ring.addClient()).toList();

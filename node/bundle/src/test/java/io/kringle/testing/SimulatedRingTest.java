@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Time passes, faults happen as they are named, and the seed decides. */
@@ -283,6 +284,7 @@ final class SimulatedRingTest {
   }
 
   @Test
+  @Tag("long")
   void nodeLogRecordsMessagesAcrossRestartsAndIsBounded() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       ring.crash(1);

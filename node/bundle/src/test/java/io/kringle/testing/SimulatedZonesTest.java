@@ -19,6 +19,7 @@ import java.util.function.IntBinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,6 +62,7 @@ final class SimulatedZonesTest {
 
   @ParameterizedTest
   @MethodSource("seedsOfLargeRings")
+  @Tag("long")
   void aRingLargerThanALeafSetHealsWithoutOneZone(long seed) {
     try (SimulatedRing<Kringle> ring = start(seed, 21, 3)) {
       loseLastThirdAndServe(ring);

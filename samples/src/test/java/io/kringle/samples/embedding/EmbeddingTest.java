@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.SLF4JServiceProvider;
@@ -83,6 +84,7 @@ final class EmbeddingTest {
   }
 
   @Test
+  @Tag("long")
   void hostApplicationChoosesLoggingBackend() throws IOException, InterruptedException {
     Path services = Files.createDirectories(folder.resolve("META-INF/services"));
     Files.writeString(
@@ -98,6 +100,7 @@ final class EmbeddingTest {
   }
 
   @Test
+  @Tag("long")
   void worksWithoutLoggingBackend() throws IOException, InterruptedException {
     assertThat(runHost()).contains("read hello");
   }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ final class ArchiveTest {
   }
 
   @Test
+  @Tag("long")
   void threeNodesFormARingAndSurviveTheLossOfOne() throws Exception {
     List<String> addresses = FreeAddresses.of(6);
     List<String> peers = addresses.subList(0, 3);

@@ -37,6 +37,7 @@ class TasksRunTest {
   }
 
   @Test
+  @Tag("long")
   void sameSeedReproducesRun() {
     RunResult one = run(5);
     RunResult same = run(5);
