@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Tracks the members of a ring for a client, a node that uses the ring but owns no arc. Not
@@ -30,8 +29,8 @@ import java.util.stream.Stream;
  *
  * <p>The client polls one member for its leaves: its <em>contact</em>, the closest member to the
  * client's id that it can dial. The same request probes any member that is suspected. Members keep
- * nothing about the client. Without a contact, the client also tries its seeds and remembered
- * peers.
+ * nothing about the client. Without a contact, the client also tries its seeds and remembered peers
+ * ({@link ClientSearch}).
  *
  * <p>Invariants: the leaves are the nearest of the contact's latest report that the client has not
  * found dead; with {@value #MAX_PROBES} probes in flight, only the contact is probed in addition.
@@ -47,28 +46,20 @@ public final class ClientRing implements Membership {
   /** The time allowed for sending the last messages of the other layers. */
   private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
 
-  /** Shuffled, so that many clients spread over the seeds. */
-  private static final JoinSearch.Strategy SEARCH =
-      new JoinSearch.Strategy(true, 2, Duration.ofMillis(300));
-
   private final World world;
   private final RingConfig config;
   private final Peer self;
   private final RememberedPeers remembered;
   private final KnownMembers members;
+  private final ClientSearch search;
   private final List<RingListener> listeners = new ArrayList<>();
   private final Map<Id, Timer> probes = new LinkedHashMap<>();
   private LeafSet leaves;
-  private List<Endpoint> seeds = List.of();
   private Optional<Id> ringId = Optional.empty();
   private Optional<Peer> contact = Optional.empty();
-  private Optional<JoinSearch> search = Optional.empty();
 
   /** The latest report: the contact that made it, and its leaves. */
   private List<Peer> reported = List.of();
-
-  /** Present from the first failed attempt to find the ring until one of its members responds. */
-  private Optional<RingReplacement> outage = Optional.empty();
 
   private long digest;
   private Consumer<Result<Id>> done = result -> {};
@@ -83,6 +74,7 @@ public final class ClientRing implements Membership {
     this.config = config;
     this.self = self;
     this.remembered = remembered;
+    search = new ClientSearch(world, remembered);
     members = new KnownMembers(world, RingConfig.REMEMBER_DEAD);
     leaves = LeafSet.alone(self, config.leafSetSize());
   }
@@ -100,7 +92,7 @@ public final class ClientRing implements Membership {
     entering =
         world.after(
             config.joinTimeout(),
-            () -> stop(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + reasons()));
+            () -> stop(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + search.reasons()));
   }
 
   @Override
@@ -111,11 +103,11 @@ public final class ClientRing implements Membership {
   }
 
   private void start(List<Endpoint> given, Consumer<Result<Id>> whenDone) {
-    seeds = List.copyOf(given);
+    search.setSeeds(given);
     done = whenDone;
     isRunning = true;
     polling = Periodic.every(world, () -> POLL_INTERVAL, this::poll);
-    search();
+    search.start();
   }
 
   private void activate() {
@@ -137,7 +129,7 @@ public final class ClientRing implements Membership {
     isActive = false;
     entering.cancel();
     polling.cancel();
-    endSearch();
+    search.stop();
     probes.values().forEach(Timer::cancel);
     probes.clear();
     finish(Result.failed(kind, reason));
@@ -152,7 +144,7 @@ public final class ClientRing implements Membership {
   private void poll() {
     members.expire();
     if (contact.isEmpty()) {
-      search();
+      search.start();
     }
     probeContact();
   }
@@ -161,19 +153,7 @@ public final class ClientRing implements Membership {
   private void probeContact() {
     contact
         .or(() -> closestMember(self.id(), any -> true))
-        .ifPresentOrElse(this::probe, this::search);
-  }
-
-  private void search() {
-    if (search.isEmpty() && !contactPoints().isEmpty()) {
-      search = Optional.of(new JoinSearch(world, new LeavesRequest(0), SEARCH, contactPoints()));
-      search.get().start();
-    }
-  }
-
-  private void endSearch() {
-    search.ifPresent(JoinSearch::stop);
-    search = Optional.empty();
+        .ifPresentOrElse(this::probe, search::start);
   }
 
   private void probe(Peer member) {
@@ -245,12 +225,12 @@ public final class ClientRing implements Membership {
       died(from);
       otherRing(from.endpoint(), new OtherRing(reply.ringId(), false), "it is in another ring");
     } else if (message instanceof LeavesReply reply) {
-      outage = Optional.empty();
+      search.endOutage();
       endProbe(from);
       heard(from);
       onLeaves(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {
-      search.ifPresent(running -> running.refused(from.endpoint(), refused.reason()));
+      search.refused(from.endpoint(), refused.reason());
       died(from);
     }
   }
@@ -270,7 +250,7 @@ public final class ClientRing implements Membership {
     if (probeCloser(from, reply.members()) && !isContact(from)) {
       return;
     }
-    endSearch();
+    search.stop();
     ringId = Optional.of(reply.ringId());
     contact = Optional.of(from);
     reported = reply.members().stream().filter(this::isMember).toList();
@@ -341,13 +321,13 @@ public final class ClientRing implements Membership {
 
   @Override
   public void contactFailed(Endpoint endpoint, String reason) {
-    search.ifPresent(running -> running.refused(endpoint, reason));
+    search.refused(endpoint, reason);
     judge(evidence -> evidence.silent(endpoint));
   }
 
   @Override
   public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
-    search.ifPresent(running -> running.refused(endpoint, reason));
+    search.refused(endpoint, reason);
     judge(evidence -> evidence.foreign(endpoint));
   }
 
@@ -356,9 +336,7 @@ public final class ClientRing implements Membership {
     if (!isRunning || contact.isPresent() || ringId.isEmpty()) {
       return;
     }
-    RingReplacement evidence =
-        outage.orElseGet(() -> new RingReplacement(world, seeds, reported, remembered));
-    outage = Optional.of(evidence);
+    RingReplacement evidence = search.outage(reported);
     news.accept(evidence);
     if (evidence.isCertain()) {
       String reason =
@@ -372,7 +350,7 @@ public final class ClientRing implements Membership {
   /** A permanent refusal by a seed is a configuration error, and ends the join. */
   @Override
   public void contactRefused(Endpoint endpoint, String reason) {
-    if (isRunning && !isActive && seeds.contains(endpoint)) {
+    if (isRunning && !isActive && search.isSeed(endpoint)) {
       stop(Failure.Kind.REFUSED, endpoint + " refused this node: " + reason);
     } else {
       contactFailed(endpoint, reason);
@@ -390,13 +368,9 @@ public final class ClientRing implements Membership {
 
   @Override
   public Optional<String> problem() {
-    return leaves.peers().isEmpty() || (contact.isEmpty() && search.isPresent())
-        ? Optional.of("the client reaches no member of its ring: " + reasons())
+    return leaves.peers().isEmpty() || (contact.isEmpty() && search.isRunning())
+        ? Optional.of("the client reaches no member of its ring: " + search.reasons())
         : Optional.empty();
-  }
-
-  private String reasons() {
-    return search.map(JoinSearch::reasons).orElse("no response");
   }
 
   @Override
@@ -448,8 +422,7 @@ public final class ClientRing implements Membership {
 
   @Override
   public List<Endpoint> contactPoints() {
-    Stream<Endpoint> known = remembered.snapshot().stream().map(each -> each.peer().endpoint());
-    return Stream.concat(seeds.stream(), known).filter(Endpoint::isDialable).distinct().toList();
+    return search.contactPoints();
   }
 
   /** Learns of members. One that this client believes dead is probed, since it may be back. */

@@ -7,13 +7,12 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Searches for overlooked nodes when the nearest known ring neighbour is improbably far away.
@@ -42,27 +41,16 @@ final class GapSearch {
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_INTERVAL = Duration.ofSeconds(60);
 
-  private final World world;
-  private final LiveLeafSet leafSet;
-  private final Probes probes;
-  private final RememberedPeers remembered;
-  private final Supplier<NextHopFinder> nextHopFinder;
+  private final RingContext node;
+  private final JoinHandler joinHandler;
   private Optional<Timer> timer = Optional.empty();
   private Duration interval = MIN_INTERVAL;
   private boolean running;
 
-  GapSearch(
-      World world,
-      LiveLeafSet leafSet,
-      Probes probes,
-      RememberedPeers remembered,
-      Supplier<NextHopFinder> nextHopFinder) {
-    this.world = world;
-    this.leafSet = leafSet;
-    this.probes = probes;
-    this.remembered = remembered;
-    this.nextHopFinder = nextHopFinder;
-    leafSet.listen(
+  GapSearch(RingContext node, JoinHandler joinHandler) {
+    this.node = node;
+    this.joinHandler = joinHandler;
+    node.leafSet.listen(
         new RingListener() {
           @Override
           public void leafSetChanged(LeafSet before, LeafSet after) {
@@ -92,18 +80,23 @@ final class GapSearch {
   private void schedule() {
     timer.ifPresent(Timer::cancel);
     timer =
-        wideGaps().isEmpty() ? Optional.empty() : Optional.of(world.after(interval, this::search));
+        wideGaps().isEmpty()
+            ? Optional.empty()
+            : Optional.of(node.world.after(interval, this::search));
   }
 
   private void search() {
     for (Gap gap : wideGaps()) {
-      remembered.snapshot().stream()
+      node.remembered.snapshot().stream()
           .map(RememberedPeers.Remembered::peer)
           .filter(gap::holds)
           .sorted(Comparator.comparing(gap::distance))
           .limit(CONCURRENCY)
-          .forEach(probes::begin);
-      nextHopFinder.get().towards(gap.somewhere(world), gap::holds).ifPresent(probes::begin);
+          .forEach(node.probes::begin);
+      joinHandler
+          .nextHopFinder()
+          .towards(gap.somewhere(node.world.random()), gap::holds)
+          .ifPresent(node.probes::begin);
     }
     interval = BackOff.grow(interval, 2, MAX_INTERVAL);
     schedule();
@@ -124,9 +117,9 @@ final class GapSearch {
       return !walked.equals(Id.ZERO) && walked.compareTo(length()) < 0;
     }
 
-    Id somewhere(World world) {
+    Id somewhere(RandomGenerator generator) {
       Id first = clockwise ? self : neighbour;
-      Id random = Id.random(world.random());
+      Id random = Id.random(generator);
       while (random.compareTo(length()) >= 0) {
         random = random.half();
       }
@@ -135,7 +128,7 @@ final class GapSearch {
   }
 
   private List<Gap> wideGaps() {
-    LeafSet leaves = leafSet.leaves();
+    LeafSet leaves = node.leaves();
     List<Gap> wide = new ArrayList<>();
     if (leaves.peers().size() >= MIN_LEAVES) {
       Id self = leaves.self().id();

@@ -3,7 +3,6 @@ package io.kringle.ring.membership;
 import io.kringle.common.Timer;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,29 +22,13 @@ final class Gossip {
   /** The maximum size of a leaf set, plus the sender. */
   private static final int MAX_PEERS = 65;
 
-  private final World world;
-  private final RingConfig config;
-  private final LeafTraffic traffic;
-  private final Probes probes;
-  private final LiveLeafSet leafSet;
-  private final FailedPeers failedPeers;
+  private final RingContext node;
 
   /** Set while a change waits to be sent. */
   private Optional<Timer> gathering = Optional.empty();
 
-  Gossip(
-      World world,
-      RingConfig config,
-      LeafTraffic traffic,
-      Probes probes,
-      LiveLeafSet leafSet,
-      FailedPeers failedPeers) {
-    this.world = world;
-    this.config = config;
-    this.traffic = traffic;
-    this.probes = probes;
-    this.leafSet = leafSet;
-    this.failedPeers = failedPeers;
+  Gossip(RingContext node) {
+    this.node = node;
   }
 
   /**
@@ -54,9 +37,9 @@ final class Gossip {
    * heartbeats after a loss.
    */
   void agree(Peer other, long shared) {
-    LeafSet leaves = leafSet.leaves();
+    LeafSet leaves = node.leaves();
     if (!other.equals(leaves.successor()) || shared != leaves.sharedWithSuccessor()) {
-      probes.begin(other);
+      node.probes.begin(other);
     }
   }
 
@@ -69,16 +52,16 @@ final class Gossip {
   boolean consider(List<Peer> mentioned) {
     List<Peer> credible = new ArrayList<>();
     for (Peer peer : shortened(mentioned)) {
-      if (!failedPeers.contains(peer) && leafSet.wants(peer)) {
+      if (!node.failedPeers.contains(peer) && node.leafSet.wants(peer)) {
         credible.add(peer);
       }
     }
     if (credible.isEmpty()) {
       return false;
     }
-    LeafSet wished = leafSet.leaves().with(credible);
-    credible.removeIf(peer -> !wished.contains(peer.id()) || leafSet.isSelf(peer));
-    credible.forEach(probes::begin);
+    LeafSet wished = node.leaves().with(credible);
+    credible.removeIf(peer -> !wished.contains(peer.id()) || node.leafSet.isSelf(peer));
+    credible.forEach(node.probes::begin);
     return !credible.isEmpty();
   }
 
@@ -88,13 +71,13 @@ final class Gossip {
    * peer has probably not heard of them yet.
    */
   void compare(Peer other, List<Peer> leavesOfOther) {
-    LeafSet theirs = leafSet.leaves().aloneFor(other).with(shortened(leavesOfOther));
-    boolean few = theirs.peers().size() < config.leafSetSize() / 2;
+    LeafSet theirs = node.leaves().aloneFor(other).with(shortened(leavesOfOther));
+    boolean few = theirs.peers().size() < node.config.leafSetSize() / 2;
     boolean growing = theirs.isWholeRing() && !few;
-    for (Peer leaf : leafSet.leaves().peers()) {
+    for (Peer leaf : node.leaves().peers()) {
       boolean unknownToThem = theirs.wants(leaf) && (!growing || theirs.covers(leaf.id()));
-      if (unknownToThem && traffic.silenceOf(leaf) > config.silence().toNanos()) {
-        probes.begin(leaf);
+      if (unknownToThem && node.traffic.silenceOf(leaf) > node.config.silence().toNanos()) {
+        node.probes.begin(leaf);
       }
     }
   }
@@ -106,13 +89,13 @@ final class Gossip {
   /** Schedules sending the leaf set to the neighbours, which may have missed a change. */
   void spread() {
     if (gathering.isEmpty()) {
-      gathering = Optional.of(world.after(BATCH_DELAY, this::sendLeaves));
+      gathering = Optional.of(node.world.after(BATCH_DELAY, this::sendLeaves));
     }
   }
 
   private void sendLeaves() {
     gathering = Optional.empty();
-    LeafSet leaves = leafSet.leaves();
+    LeafSet leaves = node.leaves();
     Set<Peer> ends = new LinkedHashSet<>();
     for (List<Peer> side : List.of(leaves.clockwise(), leaves.counterClockwise())) {
       if (!side.isEmpty()) {
@@ -120,7 +103,7 @@ final class Gossip {
         ends.add(side.get(side.size() - 1));
       }
     }
-    ends.forEach(probes::sendLeaves);
+    ends.forEach(node.probes::sendLeaves);
   }
 
   /** Replaces a dropped leaf, by asking the farthest remaining leaf on its side for more peers. */
@@ -136,12 +119,12 @@ final class Gossip {
   }
 
   private void askFarthest(List<Peer> side, List<Peer> otherSide) {
-    farthest(side).or(() -> farthest(otherSide)).ifPresent(probes::begin);
+    farthest(side).or(() -> farthest(otherSide)).ifPresent(node.probes::begin);
   }
 
   private Optional<Peer> farthest(List<Peer> side) {
     for (int i = side.size() - 1; i >= 0; i--) {
-      if (leafSet.isLeaf(side.get(i))) {
+      if (node.leafSet.isLeaf(side.get(i))) {
         return Optional.of(side.get(i));
       }
     }

@@ -21,19 +21,13 @@ final class JoinHandler {
   /** Further hops are not recorded; prefix routing needs far fewer. */
   private static final int MAX_PATH = Id.DIGITS;
 
-  private final Peer self;
-  private final LeafTraffic traffic;
-  private final Probes probes;
-  private final LiveLeafSet leafSet;
+  private final RingContext node;
   private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
   private NextHopFinder nextHopFinder;
 
-  JoinHandler(Peer self, LeafTraffic traffic, Probes probes, LiveLeafSet leafSet) {
-    this.self = self;
-    this.traffic = traffic;
-    this.probes = probes;
-    this.leafSet = leafSet;
-    this.nextHopFinder = (target, usable) -> leafSet.leaves().closerLeaf(target, usable);
+  JoinHandler(RingContext node) {
+    this.node = node;
+    this.nextHopFinder = (target, usable) -> node.leaves().closerLeaf(target, usable);
   }
 
   void nextHopFinder(NextHopFinder better) {
@@ -47,18 +41,15 @@ final class JoinHandler {
   /** Forwards the request, answers it, or holds it until it is known whether the id is free. */
   void handle(RingMessage.JoinRequest request, Id ringId) {
     Peer joiner = request.joiner();
-    if (joiner.equals(self)) {
+    if (joiner.equals(node.self)) {
       return;
     }
-    if (joiner.id().equals(self.id())) {
-      refuseTaken(joiner, self);
+    if (joiner.id().equals(node.self.id())) {
+      refuseTaken(joiner, node.self);
       return;
     }
     Optional<Peer> holder =
-        leafSet
-            .leaves()
-            .find(joiner.id())
-            .filter(leaf -> !leaf.endpoint().equals(joiner.endpoint()));
+        node.leaves().find(joiner.id()).filter(leaf -> !leaf.endpoint().equals(joiner.endpoint()));
     if (holder.isPresent()) {
       duplicateCheck(holder.get(), request);
     } else {
@@ -69,7 +60,7 @@ final class JoinHandler {
   private void duplicateCheck(Peer holder, RingMessage.JoinRequest request) {
     if (contested.size() < MAX_CONTESTED || contested.containsKey(holder)) {
       contested.put(holder, request);
-      probes.begin(holder);
+      node.probes.begin(holder);
     } else {
       refuse(
           request.joiner(),
@@ -101,7 +92,7 @@ final class JoinHandler {
             peer ->
                 !peer.id().equals(target)
                     && !request.path().contains(peer)
-                    && !probes.isInFlight(peer));
+                    && !node.probes.isInFlight(peer));
     if (next.isEmpty()) {
       answer(request, ringId);
     } else if (request.hopsLeft() <= 0) {
@@ -109,15 +100,15 @@ final class JoinHandler {
           request.joiner(),
           "the join request was forwarded too many times without reaching the joining node's place"
               + " in the ring; it stopped at "
-              + self);
+              + node.self);
     } else {
-      traffic.send(next.get(), step(request));
+      node.traffic.send(next.get(), step(request));
     }
   }
 
   private void answer(RingMessage.JoinRequest request, Id ringId) {
     Peer joiner = request.joiner();
-    Optional<Subnet> full = leafSet.leaves().fullSubnetOf(joiner);
+    Optional<Subnet> full = node.leaves().fullSubnetOf(joiner);
     if (full.isPresent()) {
       refuse(
           joiner,
@@ -125,42 +116,42 @@ final class JoinHandler {
               + full.get()
               + ": join with another id, or from another network");
     } else {
-      List<Peer> leaves = new ArrayList<>(leafSet.leaves().peers());
+      List<Peer> leaves = new ArrayList<>(node.leaves().peers());
       leaves.removeIf(leaf -> leaf.id().equals(joiner.id()));
-      traffic.send(joiner, new RingMessage.JoinReply(ringId, leaves, request.path()));
+      node.traffic.send(joiner, new RingMessage.JoinReply(ringId, leaves, request.path()));
     }
   }
 
   /** Tells a client about the members around this node. Keeps nothing about the client. */
   void answer(Peer client, RingMessage.LeavesRequest request, Id ringId) {
-    long digest = leafSet.leaves().digestOfAll();
+    long digest = node.leaves().digestOfAll();
     List<Peer> members = new ArrayList<>();
     if (digest != request.digest()) {
-      members.add(self);
-      members.addAll(leafSet.leaves().peers());
+      members.add(node.self);
+      members.addAll(node.leaves().peers());
       nextHopFinder
           .towards(client.id(), any -> true)
           .filter(next -> !members.contains(next))
           .ifPresent(members::add);
     }
-    traffic.send(client, new RingMessage.LeavesReply(ringId, digest, members));
+    node.traffic.send(client, new RingMessage.LeavesReply(ringId, digest, members));
   }
 
   private RingMessage.JoinRequest step(RingMessage.JoinRequest request) {
     List<Peer> path = new ArrayList<>(request.path());
     if (path.size() < MAX_PATH) {
-      path.add(self);
+      path.add(node.self);
     }
     return new RingMessage.JoinRequest(request.joiner(), request.hopsLeft() - 1, path);
   }
 
   /** Refuses a joining node temporarily; it may retry. */
   void refuse(Peer joiner, String reason) {
-    traffic.send(joiner, new RingMessage.JoinRefused(false, reason));
+    node.traffic.send(joiner, new RingMessage.JoinRefused(false, reason));
   }
 
   private void refuseTaken(Peer joiner, Peer holder) {
     String reason = "the id " + joiner.id() + " is taken by the live node at " + holder.endpoint();
-    traffic.send(joiner, new RingMessage.JoinRefused(true, reason));
+    node.traffic.send(joiner, new RingMessage.JoinRefused(true, reason));
   }
 }

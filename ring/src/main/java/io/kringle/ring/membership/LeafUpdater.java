@@ -1,50 +1,78 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Keeps this node's list of ring neighbours up to date when other nodes join, leave or die. */
 final class LeafUpdater {
-  private final World world;
-  private final LeafTraffic traffic;
-  private final FailedPeers failedPeers;
-  private final LiveLeafSet leafSet;
-  private final Probes probes;
+  private final RingContext node;
+  private final RingMaintenance maintenance;
   private final Gossip gossip;
   private final JoinHandler joinHandler;
-  private final PartitionSearch partitionSearch;
-  private final ReturnAnnouncer returnAnnouncer;
-  private final RememberedPeers remembered;
   private final RingMembership membership;
   private final LeafReporter reporter;
+  private final PeerZones zones = new PeerZones();
 
   LeafUpdater(
-      World world,
-      LeafTraffic traffic,
-      FailedPeers failedPeers,
-      LiveLeafSet leafSet,
-      Probes probes,
-      Gossip gossip,
+      RingContext node,
+      RingMaintenance maintenance,
       JoinHandler joinHandler,
-      PartitionSearch partitionSearch,
-      ReturnAnnouncer returnAnnouncer,
-      RememberedPeers remembered,
       RingMembership membership,
       LeafReporter reporter) {
-    this.world = world;
-    this.traffic = traffic;
-    this.failedPeers = failedPeers;
-    this.leafSet = leafSet;
-    this.probes = probes;
-    this.gossip = gossip;
+    this.node = node;
+    this.maintenance = maintenance;
+    this.gossip = maintenance.gossip;
     this.joinHandler = joinHandler;
-    this.partitionSearch = partitionSearch;
-    this.returnAnnouncer = returnAnnouncer;
-    this.remembered = remembered;
     this.membership = membership;
     this.reporter = reporter;
+    zones.heard(node.self, node.config.zone(), node.leaves());
+  }
+
+  String zoneOf(Peer peer) {
+    return zones.of(peer);
+  }
+
+  /** Handles a message while this node is a member, or is announcing itself. */
+  void received(Peer from, RingMessage message) {
+    if (message instanceof RingMessage.JoinRequest request) {
+      whenActive(request.joiner(), ringId -> joinHandler.handle(request, ringId));
+    } else if (message instanceof RingMessage.JoinReply reply) {
+      onJoinReply(from, reply);
+    } else if (message instanceof RingMessage.Probe probe) {
+      onProbe(from, probe);
+    } else if (message instanceof RingMessage.ProbeReply reply) {
+      onProbeReply(from, reply);
+    } else if (message instanceof RingMessage.Heartbeat beat) {
+      onHeartbeat(from, beat);
+    } else if (message instanceof RingMessage.Failed failed) {
+      failed.peers().stream().filter(node.leafSet::isLeaf).forEach(node.probes::beginConfirming);
+    } else if (message instanceof RingMessage.Suspected doubted
+        && node.leafSet.isLeaf(doubted.peer())) {
+      node.probes.begin(doubted.peer());
+    } else if (message instanceof RingMessage.Leaving leaving) {
+      left(from, leaving);
+    }
+    // The other messages are late replies to a join or a partition search, or concern clients.
+  }
+
+  /** Serves a request with the id of the ring, or refuses it while this node is joining. */
+  void whenActive(Peer sender, Consumer<Id> serve) {
+    if (membership.isActive()) {
+      serve.accept(membership.ringId().orElseThrow());
+    } else {
+      joinHandler.refuse(sender, node.self + " is still joining the ring");
+    }
+  }
+
+  private void onJoinReply(Peer from, RingMessage.JoinReply reply) {
+    if (membership.isOurs(reply)) {
+      boolean news = gossip.consider(List.of(from));
+      news |= gossip.consider(reply.leaves());
+      maintenance.partitionSearch.answered(news);
+    }
   }
 
   /**
@@ -52,16 +80,22 @@ final class LeafUpdater {
    * does so only if the peer lists it as a leaf; otherwise it would become active before that peer
    * has announced it.
    */
-  void onProbe(Peer from, RingMessage.Probe probe) {
-    if (membership.isActive() || probe.leaves().contains(leafSet.leaves().self())) {
-      probes.answered(from);
+  private void onProbe(Peer from, RingMessage.Probe probe) {
+    zones.heard(from, probe.zone(), node.leaves());
+    if (membership.isActive() || probe.leaves().contains(node.self)) {
+      node.probes.answered(from);
     }
     markAlive(from, probe.active(), probe.active(), probe.leaves());
+    node.traffic.send(
+        from,
+        new RingMessage.ProbeReply(
+            membership.isActive(), node.leaves().peers(), node.config.zone()));
   }
 
   /** Handles a probe reply, which shows that the peer knows this node. */
-  void onProbeReply(Peer from, RingMessage.ProbeReply reply) {
-    probes.answered(from);
+  private void onProbeReply(Peer from, RingMessage.ProbeReply reply) {
+    zones.heard(from, reply.zone(), node.leaves());
+    node.probes.answered(from);
     markAlive(from, reply.active(), true, reply.leaves());
   }
 
@@ -70,16 +104,16 @@ final class LeafUpdater {
    * they are notified; a peer beyond them only replaces a dead leaf.
    */
   private void markAlive(Peer from, boolean active, boolean unannounced, List<Peer> leaves) {
-    traffic.heard(from);
-    failedPeers.onAlive(from);
-    remembered.reached(from);
-    returnAnnouncer.heard(from);
+    node.traffic.heard(from);
+    node.failedPeers.onAlive(from);
+    node.remembered.reached(from);
+    maintenance.returnAnnouncer.heard(from);
     joinHandler.onAlive(from);
-    leafSet.each(listener -> listener.met(from));
+    node.leafSet.each(listener -> listener.met(from));
     boolean isActive = membership.isActive();
-    boolean between = leafSet.leaves().covers(from.id());
-    boolean isLeafAlready = leafSet.leaves().contains(from.id());
-    boolean admitted = leafSet.admit(from);
+    boolean between = node.leaves().covers(from.id());
+    boolean isLeafAlready = node.leaves().contains(from.id());
+    boolean admitted = node.leafSet.admit(from);
     if (admitted && between && unannounced && isActive) {
       gossip.spread();
     }
@@ -93,21 +127,21 @@ final class LeafUpdater {
   }
 
   /** Handles a heartbeat from a node that considers this node its predecessor. */
-  void onHeartbeat(Peer from, RingMessage.Heartbeat beat) {
-    traffic.heard(from);
-    failedPeers.onAlive(from);
-    returnAnnouncer.heard(from);
+  private void onHeartbeat(Peer from, RingMessage.Heartbeat beat) {
+    node.traffic.heard(from);
+    node.failedPeers.onAlive(from);
+    maintenance.returnAnnouncer.heard(from);
     gossip.agree(from, beat.shared());
   }
 
-  void left(Peer from, RingMessage.Leaving leaving) {
-    probes.end(from);
-    if (leafSet.isLeaf(from)) {
+  private void left(Peer from, RingMessage.Leaving leaving) {
+    node.probes.end(from);
+    if (node.leafSet.isLeaf(from)) {
       reporter.left(from);
     }
     markDead(from);
     if (leaving.permanent()) {
-      remembered.forget(from);
+      node.remembered.forget(from);
     }
     gossip.consider(leaving.leaves());
   }
@@ -118,15 +152,15 @@ final class LeafUpdater {
       joinHandler.onAlive(peer);
     } else {
       boolean neighbour =
-          peer.equals(leafSet.leaves().successor()) || peer.equals(leafSet.leaves().predecessor());
-      remembered.failed(peer.endpoint());
-      boolean leaf = leafSet.isLeaf(peer);
+          peer.equals(node.leaves().successor()) || peer.equals(node.leaves().predecessor());
+      node.remembered.failed(peer.endpoint());
+      boolean leaf = node.leafSet.isLeaf(peer);
       if (leaf && membership.isActive()) {
         reporter.died(peer, reason);
       }
       markDead(peer);
       if (leaf) {
-        returnAnnouncer.lost(peer);
+        maintenance.returnAnnouncer.lost(peer);
       }
       if (neighbour) {
         announceGap();
@@ -140,21 +174,21 @@ final class LeafUpdater {
    */
   private void announceGap() {
     List<Peer> dead =
-        failedPeers.between(
-            leafSet.leaves().predecessor().id().next(), leafSet.leaves().successor().id());
-    leafSet.leaves().peers().forEach(leaf -> traffic.send(leaf, new RingMessage.Failed(dead)));
+        node.failedPeers.between(
+            node.leaves().predecessor().id().next(), node.leaves().successor().id());
+    node.leaves().peers().forEach(leaf -> node.traffic.send(leaf, new RingMessage.Failed(dead)));
   }
 
   /** Drops a peer until it shows again that it is alive. */
   private void markDead(Peer peer) {
-    failedPeers.add(peer, world.now());
-    if (leafSet.isLeaf(peer)) {
-      LeafSet before = leafSet.leaves();
-      leafSet.drop(peer, membership.isActive());
+    node.failedPeers.add(peer, node.world.now());
+    if (node.leafSet.isLeaf(peer)) {
+      LeafSet before = node.leaves();
+      node.leafSet.drop(peer, membership.isActive());
       gossip.repair(before, peer);
-      partitionSearch.lost();
+      maintenance.partitionSearch.lost();
     }
-    leafSet.each(listener -> listener.lost(peer));
+    node.leafSet.each(listener -> listener.lost(peer));
     membership.ringId().ifPresent(id -> joinHandler.onDead(peer, id));
   }
 }

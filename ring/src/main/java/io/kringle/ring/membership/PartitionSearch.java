@@ -3,7 +3,6 @@ package io.kringle.ring.membership;
 import io.kringle.common.BackOff;
 import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,11 +39,8 @@ final class PartitionSearch {
 
   private static final Duration LOSS_WINDOW = Duration.ofSeconds(30);
 
-  private final World world;
-  private final RingConfig config;
+  private final RingContext node;
   private final RingMessage.JoinRequest request;
-  private final LiveLeafSet leafSet;
-  private final RememberedPeers remembered;
   private final Set<Endpoint> asked = new LinkedHashSet<>();
   private List<Endpoint> seeds = List.of();
   private Duration interval;
@@ -60,25 +56,17 @@ final class PartitionSearch {
   private Timer timer = Timer.NONE;
   private boolean running;
 
-  PartitionSearch(
-      World world,
-      RingConfig config,
-      RingMessage.JoinRequest request,
-      LiveLeafSet leafSet,
-      RememberedPeers remembered) {
-    this.world = world;
-    this.config = config;
-    this.request = request;
-    this.leafSet = leafSet;
-    this.remembered = remembered;
-    this.interval = config.partitionHealing();
+  PartitionSearch(RingContext node) {
+    this.node = node;
+    this.request = RingMessage.JoinRequest.of(node.self, Optional.empty());
+    this.interval = node.config.partitionHealing();
   }
 
   /** Starts searching: soon if the node has no leaves, otherwise at the longest interval. */
   void start(List<Endpoint> seedsToTry) {
     seeds = List.copyOf(seedsToTry);
     running = true;
-    interval = leafSet.leaves().peers().isEmpty() ? config.partitionHealing() : maxInterval();
+    interval = node.leaves().peers().isEmpty() ? node.config.partitionHealing() : maxInterval();
     schedule();
   }
 
@@ -89,20 +77,20 @@ final class PartitionSearch {
 
   /** Records the loss of a leaf. Many recent losses suggest a partition. */
   void lost() {
-    losses.addLast(world.now());
-    while (world.now() - losses.getFirst() > LOSS_WINDOW.toNanos()
-        || losses.size() > config.leafSetSize()) {
+    losses.addLast(node.world.now());
+    while (node.world.now() - losses.getFirst() > LOSS_WINDOW.toNanos()
+        || losses.size() > node.config.leafSetSize()) {
       losses.removeFirst();
     }
-    int left = leafSet.leaves().peers().size();
+    int left = node.leaves().peers().size();
     if (losses.size() * ONE_IN >= left + losses.size()) {
       searchSoon();
     }
   }
 
   private void searchSoon() {
-    boolean wasSlow = interval.compareTo(config.partitionHealing()) > 0;
-    interval = config.partitionHealing();
+    boolean wasSlow = interval.compareTo(node.config.partitionHealing()) > 0;
+    interval = node.config.partitionHealing();
     if (running && wasSlow) {
       schedule();
     }
@@ -110,7 +98,7 @@ final class PartitionSearch {
 
   /** Handles a join reply; {@code news} if it named a new peer. */
   void answered(boolean news) {
-    latest.ifPresent(remembered::reachedAt);
+    latest.ifPresent(node.remembered::reachedAt);
     latest = Optional.empty();
     if (news) {
       searchSoon();
@@ -120,7 +108,7 @@ final class PartitionSearch {
   }
 
   void failed(Endpoint endpoint) {
-    remembered.failed(endpoint);
+    node.remembered.failed(endpoint);
     latest = latest.filter(contactPoint -> !contactPoint.equals(endpoint));
     slowDown(maxInterval().dividedBy(2));
   }
@@ -132,7 +120,8 @@ final class PartitionSearch {
   private void schedule() {
     timer.cancel();
     long half = interval.toNanos() / 2;
-    timer = world.after(Duration.ofNanos(half + world.random().nextLong(half)), this::search);
+    timer =
+        node.world.after(Duration.ofNanos(half + node.world.random().nextLong(half)), this::search);
   }
 
   private void search() {
@@ -144,13 +133,13 @@ final class PartitionSearch {
   private void ask(Endpoint contactPoint) {
     asked.add(contactPoint);
     latest = Optional.of(contactPoint);
-    world.contact(contactPoint, request);
+    node.world.contact(contactPoint, request);
   }
 
   /** Returns the next endpoint that recently failed ({@code elsewhere}), or that did not. */
   private Optional<Endpoint> next(boolean elsewhere) {
     Set<Endpoint> contactPoints = elsewhere ? new LinkedHashSet<>(seeds) : new LinkedHashSet<>();
-    for (RememberedPeers.Remembered known : remembered.snapshot()) {
+    for (RememberedPeers.Remembered known : node.remembered.snapshot()) {
       if (elsewhere == known.failures() > 0) {
         contactPoints.add(known.peer().endpoint());
       } else {
@@ -158,7 +147,7 @@ final class PartitionSearch {
       }
     }
     contactPoints.remove(request.joiner().endpoint());
-    leafSet.leaves().peers().forEach(leaf -> contactPoints.remove(leaf.endpoint()));
+    node.leaves().peers().forEach(leaf -> contactPoints.remove(leaf.endpoint()));
     if (asked.containsAll(contactPoints)) {
       asked.removeAll(contactPoints);
     }
@@ -167,14 +156,14 @@ final class PartitionSearch {
 
   /** A node whose leaf set is not full may be in a partition, and searches often. */
   private Duration maxInterval() {
-    return leafSet.leaves().isWholeRing()
-        ? config.partitionHealing().multipliedBy(SMALL_RING_FACTOR)
-        : config.partitionHealing().multipliedBy(HEALTHY_FACTOR).multipliedBy(factor());
+    return node.leaves().isWholeRing()
+        ? node.config.partitionHealing().multipliedBy(SMALL_RING_FACTOR)
+        : node.config.partitionHealing().multipliedBy(HEALTHY_FACTOR).multipliedBy(factor());
   }
 
   /** Estimates the size of the ring in leaf sets, from the density of the leaves. */
   private int factor() {
-    double span = leafSet.leaves().span();
+    double span = node.leaves().span();
     return span == 0 ? 1 : (int) Math.max(1, Math.min(MAX_SIZE_FACTOR, 1 / span));
   }
 }

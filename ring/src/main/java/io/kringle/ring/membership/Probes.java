@@ -74,6 +74,11 @@ final class Probes {
     }
   }
 
+  /** Returns a probe with the current leaf set. */
+  RingMessage.Probe request() {
+    return request.get();
+  }
+
   private void ask(Peer peer, long startedAt, int triesLeft, int refusals) {
     Timer timer = world.after(config.probeTimeout(), () -> timedOut(peer));
     inFlight.put(peer, new Probe(startedAt, timer, triesLeft, refusals));

@@ -2,7 +2,6 @@ package io.kringle.ring.membership;
 
 import io.kringle.common.Timer;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Tells former neighbours (leaves) that this node is alive, when either side may wrongly think the
@@ -27,11 +25,7 @@ final class ReturnAnnouncer {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final long LOSS_WINDOW = Duration.ofSeconds(30).toNanos();
 
-  private final World world;
-  private final RingConfig config;
-  private final LeafTraffic traffic;
-  private final LiveLeafSet leafSet;
-  private final Supplier<RingMessage.Probe> probe;
+  private final RingContext node;
 
   /** Latest last. */
   private final Deque<Loss> recentLosses = new ArrayDeque<>();
@@ -45,23 +39,14 @@ final class ReturnAnnouncer {
 
   private record Loss(Peer peer, long at) {}
 
-  ReturnAnnouncer(
-      World world,
-      RingConfig config,
-      LeafTraffic traffic,
-      LiveLeafSet leafSet,
-      Supplier<RingMessage.Probe> probe) {
-    this.world = world;
-    this.config = config;
-    this.traffic = traffic;
-    this.leafSet = leafSet;
-    this.probe = probe;
+  ReturnAnnouncer(RingContext node) {
+    this.node = node;
   }
 
   /** Starts watching the event loop for stalls. */
   void start() {
-    due = world.now() + CHECK_INTERVAL.toNanos();
-    watch = Optional.of(world.after(CHECK_INTERVAL, this::checkForStall));
+    due = node.world.now() + CHECK_INTERVAL.toNanos();
+    watch = Optional.of(node.world.after(CHECK_INTERVAL, this::checkForStall));
   }
 
   void stop() {
@@ -73,21 +58,21 @@ final class ReturnAnnouncer {
   }
 
   private void checkForStall() {
-    long late = world.now() - due;
-    if (late >= config.standstill().toNanos()) {
-      announceTo(leafSet.leaves().peers());
+    long late = node.world.now() - due;
+    if (late >= node.config.standstill().toNanos()) {
+      announceTo(node.leaves().peers());
     }
     start();
   }
 
   /** Records a dead leaf. If it was the last of several, this node was probably disconnected. */
   void lost(Peer leaf) {
-    recentLosses.addLast(new Loss(leaf, world.now()));
-    while (recentLosses.size() > config.leafSetSize()
-        || world.now() - recentLosses.getFirst().at() > LOSS_WINDOW) {
+    recentLosses.addLast(new Loss(leaf, node.world.now()));
+    while (recentLosses.size() > node.config.leafSetSize()
+        || node.world.now() - recentLosses.getFirst().at() > LOSS_WINDOW) {
       recentLosses.removeFirst();
     }
-    if (leafSet.leaves().peers().isEmpty() && watch.isPresent()) {
+    if (node.leaves().peers().isEmpty() && watch.isPresent()) {
       announceTo(recentLosses.stream().map(Loss::peer).toList());
     }
   }
@@ -102,8 +87,8 @@ final class ReturnAnnouncer {
 
   private void announceTo(List<Peer> peers) {
     for (Peer peer : peers) {
-      if (unannounced.size() < 2 * config.leafSetSize()) {
-        unannounced.putIfAbsent(peer, world.now());
+      if (unannounced.size() < 2 * node.config.leafSetSize()) {
+        unannounced.putIfAbsent(peer, node.world.now());
       }
     }
     retry.cancel();
@@ -112,8 +97,9 @@ final class ReturnAnnouncer {
 
   private void announce() {
     long longest = RingConfig.REMEMBER_DEAD.toNanos();
-    unannounced.values().removeIf(since -> world.now() - since > longest);
-    new ArrayList<>(unannounced.keySet()).forEach(peer -> traffic.send(peer, probe.get()));
-    retry = unannounced.isEmpty() ? Timer.NONE : world.after(RETRY_INTERVAL, this::announce);
+    unannounced.values().removeIf(since -> node.world.now() - since > longest);
+    new ArrayList<>(unannounced.keySet())
+        .forEach(peer -> node.traffic.send(peer, node.probes.request()));
+    retry = unannounced.isEmpty() ? Timer.NONE : node.world.after(RETRY_INTERVAL, this::announce);
   }
 }

@@ -22,23 +22,13 @@ import java.util.function.Consumer;
  * has lost all its neighbours stays active, and keeps searching for them.
  */
 public final class Ring implements Membership {
-  private final Peer self;
-  private final RememberedPeers remembered;
-  private final LeafTraffic traffic;
-  private final FailedPeers failedPeers;
-  private final LiveLeafSet leafSet;
-  private final Probes probes;
-  private final Gossip gossip;
+  private final RingContext node;
   private final JoinHandler joinHandler;
-  private final GapSearch gapSearch;
-  private final PartitionSearch partitionSearch;
-  private final SeedWatch seedWatch;
+  private final RingMaintenance maintenance;
   private final RingMembership membership;
   private final LeafUpdater updater;
   private final OtherRings otherRings;
   private final LeafReporter reporter;
-  private final String zone;
-  private final PeerZones zones = new PeerZones();
 
   /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
@@ -56,69 +46,19 @@ public final class Ring implements Membership {
       Peer self,
       RememberedPeers remembered,
       int maxLeavesPerSubnet) {
-    this.self = self;
-    this.remembered = remembered;
-    this.zone = config.zone();
-    traffic = new LeafTraffic(world);
-    failedPeers = new FailedPeers(RingConfig.REMEMBER_DEAD);
-    leafSet =
-        new LiveLeafSet(
-            world, config, LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet));
-    zones.heard(self, zone, leafSet.leaves());
-    probes = new Probes(world, config, traffic, this::probe, this::unanswered);
-    gossip = new Gossip(world, config, traffic, probes, leafSet, failedPeers);
-    FailureDetector detector =
-        new FailureDetector(world, config, traffic, probes, leafSet, failedPeers);
-    joinHandler = new JoinHandler(self, traffic, probes, leafSet);
-    gapSearch = new GapSearch(world, leafSet, probes, remembered, joinHandler::nextHopFinder);
+    LeafSet alone = LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet);
+    node = new RingContext(world, config, alone, remembered, this::probe, this::unanswered);
+    joinHandler = new JoinHandler(node);
+    maintenance = new RingMaintenance(node, joinHandler);
     reporter = new LeafReporter(world);
-    RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self, Optional.empty());
-    partitionSearch = new PartitionSearch(world, config, request, leafSet, remembered);
-    ReturnAnnouncer returnAnnouncer =
-        new ReturnAnnouncer(world, config, traffic, leafSet, this::probe);
-    seedWatch = new SeedWatch(world, leafSet, remembered, this::probe);
-    leafSet.listen(seedWatch);
-    membership =
-        new RingMembership(
-            world,
-            config,
-            self,
-            remembered,
-            traffic,
-            leafSet,
-            probes,
-            gossip,
-            joinHandler,
-            new RingMaintenance(
-                world,
-                detector,
-                gossip,
-                gapSearch,
-                partitionSearch,
-                remembered,
-                returnAnnouncer,
-                seedWatch),
-            reporter);
+    membership = new RingMembership(node, maintenance, joinHandler, reporter);
+    updater = new LeafUpdater(node, maintenance, joinHandler, membership, reporter);
     otherRings = new OtherRings(world);
-    leafSet.listen(otherRings);
-    updater =
-        new LeafUpdater(
-            world,
-            traffic,
-            failedPeers,
-            leafSet,
-            probes,
-            gossip,
-            joinHandler,
-            partitionSearch,
-            returnAnnouncer,
-            remembered,
-            membership,
-            reporter);
+    node.leafSet.listen(otherRings);
   }
 
   private RingMessage.Probe probe() {
-    return new RingMessage.Probe(isActive(), leafSet().peers(), zone);
+    return new RingMessage.Probe(isActive(), leafSet().peers(), node.config.zone());
   }
 
   /** Creates a ring with only this node, which is active on return. */
@@ -143,7 +83,7 @@ public final class Ring implements Membership {
    */
   @Override
   public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    membership.join(seeds, done);
+    membership.join(seeds, Optional.empty(), done);
   }
 
   /**
@@ -157,7 +97,7 @@ public final class Ring implements Membership {
    * @param done as for {@link #join}
    */
   public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
-    membership.found(newRingId, seeds, expected, done);
+    membership.found(newRingId, seeds, expected, Optional.empty(), done);
   }
 
   /**
@@ -215,7 +155,7 @@ public final class Ring implements Membership {
       return;
     }
     if (membership.isMember()) {
-      receivedInside(from, message);
+      updater.received(from, message);
     } else {
       membership.receivedOutside(from, message);
     }
@@ -226,68 +166,16 @@ public final class Ring implements Membership {
   private boolean isFromDuplicate(Peer from, RingMessage message) {
     boolean aboutJoining =
         message instanceof RingMessage.JoinRequest || message instanceof RingMessage.JoinRefused;
-    return from.id().equals(self.id()) && !aboutJoining;
+    return from.id().equals(node.self.id()) && !aboutJoining;
   }
 
   private void receivedFromClient(Peer client, RingMessage message) {
     if (message instanceof RingMessage.LeavesRequest request) {
-      ringId()
-          .filter(known -> isActive())
-          .ifPresentOrElse(
-              known -> joinHandler.answer(client, request, known),
-              () -> joinHandler.refuse(client, self + " is still joining the ring"));
-    } else if (message instanceof RingMessage.Suspected doubted && leafSet.isLeaf(doubted.peer())) {
+      updater.whenActive(client, known -> joinHandler.answer(client, request, known));
+    } else if (message instanceof RingMessage.Suspected doubted
+        && node.leafSet.isLeaf(doubted.peer())) {
       suspect(doubted.peer());
     }
-  }
-
-  private void receivedInside(Peer from, RingMessage message) {
-    if (message instanceof RingMessage.JoinRequest request) {
-      joinRequested(request);
-    } else if (message instanceof RingMessage.JoinReply reply) {
-      onJoinReply(from, reply);
-    } else if (message instanceof RingMessage.Probe probe) {
-      zones.heard(from, probe.zone(), leafSet());
-      updater.onProbe(from, probe);
-      traffic.send(from, new RingMessage.ProbeReply(isActive(), leafSet().peers(), zone));
-    } else if (message instanceof RingMessage.ProbeReply reply) {
-      zones.heard(from, reply.zone(), leafSet());
-      updater.onProbeReply(from, reply);
-    } else if (message instanceof RingMessage.Heartbeat beat) {
-      updater.onHeartbeat(from, beat);
-    } else if (message instanceof RingMessage.Failed failed) {
-      failed.peers().stream().filter(leafSet::isLeaf).forEach(probes::beginConfirming);
-    } else if (message instanceof RingMessage.Suspected doubted) {
-      Optional.of(doubted.peer()).filter(leafSet::isLeaf).ifPresent(probes::begin);
-    } else if (message instanceof RingMessage.Leaving leaving) {
-      updater.left(from, leaving);
-    } else if (!(message instanceof RingMessage.JoinRefused
-        || message instanceof RingMessage.AwaitingQuorum
-        || message instanceof RingMessage.IdReply
-        || message instanceof RingMessage.LeavesRequest
-        || message instanceof RingMessage.LeavesReply)) {
-      // A late refusal, one in response to a partition search, or a message that concerns
-      // clients changes nothing.
-      throw new IllegalStateException("unexpected message type: " + message);
-    }
-  }
-
-  private void joinRequested(RingMessage.JoinRequest request) {
-    Optional<Id> ringId = membership.ringId();
-    if (isActive() && ringId.isPresent()) {
-      joinHandler.handle(request, ringId.get());
-    } else {
-      joinHandler.refuse(request.joiner(), self + " is still joining the ring");
-    }
-  }
-
-  private void onJoinReply(Peer from, RingMessage.JoinReply reply) {
-    if (!membership.isOurs(reply)) {
-      return;
-    }
-    boolean news = gossip.consider(List.of(from));
-    news |= gossip.consider(reply.leaves());
-    partitionSearch.answered(news);
   }
 
   private void unanswered(Peer peer, boolean alive, String reason) {
@@ -299,29 +187,29 @@ public final class Ring implements Membership {
   @Override
   public void unreachable(Peer peer, String reason) {
     if (membership.isMember()) {
-      if (probes.isInFlight(peer)) {
-        probes.unreachable(peer, reason);
-      } else if (leafSet.isLeaf(peer)) {
-        probes.beginConfirming(peer);
+      if (node.probes.isInFlight(peer)) {
+        node.probes.unreachable(peer, reason);
+      } else if (node.leafSet.isLeaf(peer)) {
+        node.probes.beginConfirming(peer);
       }
     }
   }
 
   @Override
   public void contactFailed(Endpoint endpoint, String reason) {
-    membership.contactFailed(endpoint, reason);
+    membership.seeking().ifPresent(attempt -> attempt.search.refused(endpoint, reason));
     searchFailed(endpoint);
   }
 
   @Override
   public void contactIsSelf(Endpoint endpoint) {
-    membership.contactIsSelf(endpoint);
+    membership.seeking().ifPresent(attempt -> attempt.contactIsSelf(endpoint));
     searchFailed(endpoint);
   }
 
   @Override
   public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
-    membership.dialBackFailed(endpoint, certain, reason);
+    membership.seeking().ifPresent(attempt -> attempt.dialBackFailed(endpoint, certain, reason));
     searchFailed(endpoint);
   }
 
@@ -343,26 +231,27 @@ public final class Ring implements Membership {
   public void claimed(Endpoint member, String reason) {
     if (isActive()) {
       otherRings.claimedBy(member, reason);
-      leafSet.each(listener -> listener.claimed(member, reason));
+      node.leafSet.each(listener -> listener.claimed(member, reason));
     }
   }
 
   private void searchFailed(Endpoint endpoint) {
-    if (isActive() && !seedWatch.isProbing(endpoint)) {
-      partitionSearch.failed(endpoint);
+    if (isActive() && !maintenance.seedWatch.isProbing(endpoint)) {
+      maintenance.partitionSearch.failed(endpoint);
     }
   }
 
   private void refused(Endpoint endpoint, Optional<OtherRing> ring, String reason) {
-    if (membership.contactRefused(endpoint, ring.isPresent(), reason)) {
+    Optional<JoinAttempt> attempt = membership.seeking();
+    if (attempt.isPresent() && attempt.get().contactRefused(endpoint, ring.isPresent(), reason)) {
       return;
     }
-    seedWatch.answered(endpoint);
+    maintenance.seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
     if (membership.contacts().seeds().contains(endpoint)) {
       otherRings.saw(endpoint, reason);
       if (isActive()) {
-        leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
+        node.leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
       }
     }
   }
@@ -394,7 +283,7 @@ public final class Ring implements Membership {
   public void duplicateDetected(String reason) {
     membership.duplicateDetected(reason);
     if (isActive() && leafSet().peers().isEmpty()) {
-      leafSet.each(listener -> listener.duplicateDetected(reason));
+      node.leafSet.each(listener -> listener.duplicateDetected(reason));
     }
   }
 
@@ -411,7 +300,7 @@ public final class Ring implements Membership {
 
   @Override
   public Peer self() {
-    return self;
+    return node.self;
   }
 
   @Override
@@ -421,33 +310,33 @@ public final class Ring implements Membership {
 
   @Override
   public LeafSet leafSet() {
-    return leafSet.leaves();
+    return node.leafSet.leaves();
   }
 
   @Override
   public Optional<Peer> find(Id id) {
-    return leafSet().find(id).or(() -> remembered.find(id));
+    return leafSet().find(id).or(() -> node.remembered.find(id));
   }
 
   @Override
   public boolean isFailed(Id peer) {
-    return failedPeers.find(peer).isPresent() && !leafSet().contains(peer);
+    return node.failedPeers.find(peer).isPresent() && !leafSet().contains(peer);
   }
 
   /** In a public ring, an attacker who declared a zone of its own would attract replicas. */
   @Override
   public String zoneOf(Peer peer) {
-    return leafSet().isLimited() ? "" : zones.of(peer);
+    return leafSet().isLimited() ? "" : updater.zoneOf(peer);
   }
 
   @Override
   public void suspect(Peer peer) {
-    boolean unseen = !failedPeers.contains(peer) && !probes.isInFlight(peer);
-    if (membership.isMember() && unseen && !leafSet.isSelf(peer) && isBetweenMembers(peer)) {
-      probes.begin(peer);
-      leafSet
+    boolean unseen = !node.failedPeers.contains(peer) && !node.probes.isInFlight(peer);
+    if (membership.isMember() && unseen && !node.leafSet.isSelf(peer) && isBetweenMembers(peer)) {
+      node.probes.begin(peer);
+      node.leafSet
           .neighboursOf(peer)
-          .forEach(leaf -> traffic.send(leaf, new RingMessage.Suspected(peer)));
+          .forEach(leaf -> node.traffic.send(leaf, new RingMessage.Suspected(peer)));
     }
   }
 
@@ -459,23 +348,23 @@ public final class Ring implements Membership {
   @Override
   public void discovered(List<Peer> peers) {
     if (isActive()) {
-      gossip.consider(peers);
+      maintenance.gossip.consider(peers);
     }
   }
 
   @Override
   public void listen(RingListener listener) {
-    leafSet.listen(listener);
+    node.leafSet.listen(listener);
   }
 
   @Override
   public int probing() {
-    return probes.size();
+    return node.probes.size();
   }
 
   @Override
   public int failed() {
-    return failedPeers.size();
+    return node.failedPeers.size();
   }
 
   /**
@@ -483,16 +372,17 @@ public final class Ring implements Membership {
    */
   @Override
   public void checkInvariants() {
-    probes.checkInvariants(self);
+    node.probes.checkInvariants(node.self);
     for (Peer leaf : leafSet().peers()) {
-      if (leaf.id().equals(self.id())) {
-        throw new IllegalStateException(self + " lists itself as a neighbour");
+      if (leaf.id().equals(node.self.id())) {
+        throw new IllegalStateException(node.self + " lists itself as a neighbour");
       }
-      if (failedPeers.contains(leaf)) {
-        throw new IllegalStateException(self + " lists the dead node " + leaf + " as a neighbour");
+      if (node.failedPeers.contains(leaf)) {
+        throw new IllegalStateException(
+            node.self + " lists the dead node " + leaf + " as a neighbour");
       }
     }
-    gapSearch.checkInvariants();
+    maintenance.gapSearch.checkInvariants();
     membership.checkInvariants();
   }
 }

@@ -3,7 +3,6 @@ package io.kringle.ring.membership;
 import io.kringle.common.Periodic;
 import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,38 +11,29 @@ import java.util.List;
 final class RingMaintenance {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final World world;
+  final GapSearch gapSearch;
+  final PartitionSearch partitionSearch;
+  final ReturnAnnouncer returnAnnouncer;
+  final SeedWatch seedWatch;
+  final Gossip gossip;
+  private final RingContext node;
   private final FailureDetector detector;
-  private final Gossip gossip;
-  private final GapSearch gapSearch;
-  private final PartitionSearch partitionSearch;
-  private final RememberedPeers remembered;
-  private final ReturnAnnouncer returnAnnouncer;
-  private final SeedWatch seedWatch;
   private final List<Timer> timers = new ArrayList<>();
 
-  RingMaintenance(
-      World world,
-      FailureDetector detector,
-      Gossip gossip,
-      GapSearch gapSearch,
-      PartitionSearch partitionSearch,
-      RememberedPeers remembered,
-      ReturnAnnouncer returnAnnouncer,
-      SeedWatch seedWatch) {
-    this.seedWatch = seedWatch;
-    this.world = world;
-    this.detector = detector;
-    this.gossip = gossip;
-    this.gapSearch = gapSearch;
-    this.partitionSearch = partitionSearch;
-    this.remembered = remembered;
-    this.returnAnnouncer = returnAnnouncer;
+  RingMaintenance(RingContext node, JoinHandler joinHandler) {
+    this.node = node;
+    gossip = new Gossip(node);
+    detector = new FailureDetector(node);
+    gapSearch = new GapSearch(node, joinHandler);
+    partitionSearch = new PartitionSearch(node);
+    returnAnnouncer = new ReturnAnnouncer(node);
+    seedWatch = new SeedWatch(node);
+    node.leafSet.listen(seedWatch);
   }
 
   void start(List<Endpoint> seeds, List<Endpoint> contactPoints) {
     timers.add(detector.start());
-    timers.add(Periodic.every(world, () -> HOUR, remembered::anHourPassed));
+    timers.add(Periodic.every(node.world, () -> HOUR, node.remembered::anHourPassed));
     gapSearch.start();
     partitionSearch.start(contactPoints);
     seedWatch.start(seeds);

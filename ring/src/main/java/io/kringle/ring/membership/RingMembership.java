@@ -3,20 +3,14 @@ package io.kringle.ring.membership;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.World;
-import io.kringle.ring.placement.EvenIds;
+import io.kringle.ring.membership.RingMessage.IdRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -25,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <ol>
  *   <li>{@link #join} or {@link #resume}: the node sends join requests for its own id through seeds
- *       and remembered peers ({@link JoinSearch}).
+ *       and remembered peers ({@link JoinAttempt}).
  *   <li>{@link #onJoinReply}: the owner of that id replies with its leaves. The node probes them,
  *       and the peers that their replies mention ({@link Gossip}).
  *   <li>{@link #settle}: when no probe is outstanding, all neighbours know the node, and it is
@@ -36,6 +30,10 @@ import java.util.function.Consumer;
  * known from the start on a rejoin, and always while announcing or active.
  */
 final class RingMembership {
+
+  /** The time allowed for sending a node's last messages. */
+  private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
+
   private static final JoinSearch.Strategy NEWCOMER =
       new JoinSearch.Strategy(true, 1, Duration.ofSeconds(1));
 
@@ -48,9 +46,6 @@ final class RingMembership {
 
   private static final JoinSearch.Strategy ONCE =
       new JoinSearch.Strategy(false, 16, Duration.ofSeconds(2));
-
-  /** The time allowed for sending a node's last messages. */
-  private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
 
   private enum State {
     /** The node has not started to join, or joining failed. */
@@ -65,222 +60,159 @@ final class RingMembership {
     LEFT
   }
 
-  private final World world;
-  private final RingConfig config;
-  private final Peer self;
-  private final LeafTraffic traffic;
-  private final LiveLeafSet leafSet;
-  private final Probes probes;
-  private final Gossip gossip;
-  private final JoinHandler joinHandler;
+  private final RingContext node;
   private final RingMaintenance maintenance;
+  private final JoinHandler joinHandler;
   private final LeafReporter reporter;
-  private final List<Timer> timers = new ArrayList<>();
-
   private State state = State.OUTSIDE;
   private Optional<Id> ringId = Optional.empty();
-
   private ContactPoints contacts;
-
-  /** The contact points that have refused this node's join permanently. */
-  private final Set<Endpoint> refusing = new LinkedHashSet<>();
-
-  private Optional<JoinSearch> joining = Optional.empty();
-
-  /** Present while the node seeks a ring that it may create with other seeds. */
-  private Optional<FoundingQuorum> founding = Optional.empty();
-
-  /** Present while the node seeks only an id; {@code done} then receives that id. */
-  private Optional<RingMessage.IdRequest> idRequest = Optional.empty();
-
+  private Optional<JoinAttempt> joining = Optional.empty();
   private Consumer<Result<Id>> done = result -> {};
 
   /** Whether the node may now serve alone if it finds no other node. */
   private boolean mayBeAlone;
 
   RingMembership(
-      World world,
-      RingConfig config,
-      Peer self,
-      RememberedPeers remembered,
-      LeafTraffic traffic,
-      LiveLeafSet leafSet,
-      Probes probes,
-      Gossip gossip,
-      JoinHandler joinHandler,
+      RingContext node,
       RingMaintenance maintenance,
+      JoinHandler joinHandler,
       LeafReporter reporter) {
-    this.world = world;
-    this.config = config;
-    this.self = self;
-    contacts = new ContactPoints(self.endpoint(), List.of(), remembered);
-    this.traffic = traffic;
-    this.leafSet = leafSet;
-    this.probes = probes;
-    this.gossip = gossip;
-    this.joinHandler = joinHandler;
+    this.node = node;
     this.maintenance = maintenance;
+    this.joinHandler = joinHandler;
     this.reporter = reporter;
+    contacts = new ContactPoints(node.self.endpoint(), List.of(), node.remembered);
   }
 
   void create(Id newRingId, List<Endpoint> seeds) {
-    expectOutside();
-    contacts = contacts.withSeeds(seeds);
-    ringId = Optional.of(newRingId);
-    activate(contacts.otherSeeds());
+    begin(seeds);
+    founded(newRingId);
   }
 
-  void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    contacts = contacts.withSeeds(seeds);
-    List<Endpoint> contactPoints = contacts.otherSeeds();
-    if (contactPoints.isEmpty()) {
-      expectOutside();
-      idRequest = Optional.empty();
+  void join(List<Endpoint> seeds, Optional<IdRequest> idRequest, Consumer<Result<Id>> done) {
+    begin(seeds);
+    if (contacts.otherSeeds().isEmpty()) {
       done.accept(Result.failed(contacts.onlyItself()));
-      return;
+    } else {
+      seek(NEWCOMER, contacts.otherSeeds(), idRequest, done).limitTime();
     }
-    seek(NEWCOMER, contactPoints, done);
-    timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
   }
 
-  void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
-    contacts = contacts.withSeeds(seeds);
-    FoundingQuorum quorum = new FoundingQuorum(self, seeds, expected, newRingId);
-    founding = Optional.of(quorum);
-    seek(EXPECTING, contacts.otherSeeds(), done);
-    Runnable waited =
-        () -> {
-          quorum.waited();
-          timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
-          foundIfDue();
-        };
-    if (idRequest.isPresent()) {
-      waited.run();
-    } else {
-      timers.add(world.after(FoundingQuorum.WAIT_FOR_MEMBERS, waited));
-    }
+  void found(
+      Id newRingId,
+      List<Endpoint> seeds,
+      int expected,
+      Optional<IdRequest> idRequest,
+      Consumer<Result<Id>> done) {
+    begin(seeds);
+    FoundingQuorum quorum = new FoundingQuorum(node.self, seeds, expected, newRingId);
+    seek(EXPECTING, contacts.otherSeeds(), idRequest, done).await(quorum);
   }
 
   void requestId(List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
-    int founders = expected > 0 && seeds.contains(self.endpoint()) ? seeds.size() : 0;
-    idRequest = Optional.of(new RingMessage.IdRequest(config.zone(), founders));
+    int founders = expected > 0 && seeds.contains(node.self.endpoint()) ? seeds.size() : 0;
+    Optional<IdRequest> request = Optional.of(new IdRequest(node.config.zone(), founders));
     if (expected > 0) {
-      found(Id.ZERO, seeds, expected, done);
+      found(Id.ZERO, seeds, expected, request, done);
     } else {
-      join(seeds, done);
+      join(seeds, request, done);
     }
   }
 
   void requestIdOnce(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    contacts = contacts.withSeeds(seeds);
-    idRequest = Optional.of(new RingMessage.IdRequest(config.zone(), 0));
-    seek(ONCE, contacts.otherSeeds().stream().limit(ONCE.concurrency()).toList(), done);
-    joining.ifPresent(search -> search.withoutRetry(this::joinTimedOut));
-  }
-
-  private void onIdReply(RingMessage.IdReply reply) {
-    if (reply.id().isEmpty()) {
-      world.report(Event.of("id-not-assigned").with("reason", reply.reason()));
-    }
-    state = State.OUTSIDE;
-    stopTimers();
-    finish(Result.ok(EvenIds.at(reply.id().orElse(self.id()), self.id())));
-  }
-
-  private void foundIfDue() {
-    Optional<Id> own =
-        founding.filter(count -> count.isDue(world.now())).map(FoundingQuorum::newRingId);
-    if (idRequest.isPresent() && own.isPresent()) {
-      onIdReply(new RingMessage.IdReply(Optional.of(self.id()), ""));
-    } else if (state == State.SEEKING && own.isPresent()) {
-      ringId = own;
-      activate(contacts.otherSeeds());
-    }
+    begin(seeds);
+    List<Endpoint> some = contacts.otherSeeds().stream().limit(ONCE.concurrency()).toList();
+    JoinAttempt attempt = seek(ONCE, some, Optional.of(new IdRequest(node.config.zone(), 0)), done);
+    attempt.search.withoutRetry(attempt::timedOut);
   }
 
   void resume(Id knownRingId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    expectOutside();
-    contacts = contacts.withSeeds(seeds);
+    begin(seeds);
     ringId = Optional.of(knownRingId);
-    seek(RETURNING, contacts.all(), done);
-    timers.add(world.after(config.resumeAlone(), this::serveAlone));
+    seek(RETURNING, contacts.all(), Optional.empty(), done)
+        .after(node.config.resumeAlone(), this::serveAlone);
+  }
+
+  private void begin(List<Endpoint> seeds) {
+    if (state != State.OUTSIDE) {
+      throw new IllegalStateException(node.self + " is " + state + " and cannot join a ring");
+    }
+    contacts = contacts.withSeeds(seeds);
+  }
+
+  private JoinAttempt seek(
+      JoinSearch.Strategy strategy,
+      List<Endpoint> contactPoints,
+      Optional<IdRequest> idRequest,
+      Consumer<Result<Id>> whenDone) {
+    state = State.SEEKING;
+    done = whenDone;
+    JoinAttempt attempt = new JoinAttempt(node, this, strategy, contactPoints, idRequest);
+    joining = Optional.of(attempt);
+    attempt.start();
+    return attempt;
   }
 
   ContactPoints contacts() {
     return contacts;
   }
 
-  private void seek(
-      JoinSearch.Strategy strategy, List<Endpoint> contactPoints, Consumer<Result<Id>> whenDone) {
-    expectOutside();
-    state = State.SEEKING;
-    refusing.clear();
-    done = whenDone;
-    JoinSearch search =
-        new JoinSearch(world, RingMessage.JoinRequest.of(self, idRequest), strategy, contactPoints);
-    joining = Optional.of(search);
-    timers.add(new JoinProgressLog(world, this::missing));
-    search.start();
+  /** Returns the attempt to join, while it sends join requests. */
+  Optional<JoinAttempt> seeking() {
+    return joining.filter(any -> state == State.SEEKING);
   }
 
-  /** Describes what the joining node is waiting for. */
-  private String missing() {
-    if (state == State.ANNOUNCING) {
-      return "responses from " + probes.size() + " nodes that will be its ring neighbours";
-    }
-    String seeds = founding.map(count -> count.progress() + "; ").orElse("");
-    return seeds + joining.map(JoinSearch::reasons).orElse("");
+  /** Creates a ring with only this node. */
+  void founded(Id newRingId) {
+    ringId = Optional.of(newRingId);
+    activate(contacts.otherSeeds());
   }
 
-  private void expectOutside() {
-    if (state != State.OUTSIDE) {
-      throw new IllegalStateException(self + " is " + state + " and cannot join a ring");
-    }
+  /** Ends a request for an id. */
+  void assigned(Id id) {
+    state = State.OUTSIDE;
+    endAttempt();
+    finish(Result.ok(id));
   }
 
-  private void joinTimedOut() {
-    if (joining.isPresent()) {
-      giveUp(Failure.of(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + missing()));
-    }
-  }
-
-  private void giveUp(Failure failure) {
+  void giveUp(Failure failure) {
     announceLeaving(false);
+    abort(failure);
+  }
+
+  private void abort(Failure failure) {
     state = State.OUTSIDE;
     stopEverything();
-    leafSet.forget();
+    node.leafSet.forget();
     finish(Result.failed(failure));
   }
 
   private void serveAlone() {
     mayBeAlone = true;
-    if (state == State.SEEKING) {
-      activate(joining.map(JoinSearch::contactPoints).orElse(List.of()));
-    }
+    seeking().ifPresent(attempt -> activate(attempt.search.contactPoints()));
   }
 
   /** Activates a joining node if no probe is outstanding. Call after any probe may have ended. */
   void settle() {
-    if (state == State.ANNOUNCING && probes.isEmpty()) {
-      if (!leafSet.leaves().peers().isEmpty() || mayBeAlone) {
-        activate(joining.map(JoinSearch::contactPoints).orElse(List.of()));
+    if (state == State.ANNOUNCING && node.probes.isEmpty()) {
+      JoinSearch search = joining.orElseThrow().search;
+      if (!node.leaves().peers().isEmpty() || mayBeAlone) {
+        activate(search.contactPoints());
       } else {
         state = State.SEEKING;
-        joining.ifPresent(JoinSearch::start);
+        search.start();
       }
     }
   }
 
   private void activate(List<Endpoint> contactPoints) {
-    stopTimers();
+    endAttempt();
     state = State.ACTIVE;
     maintenance.start(contacts.seeds(), contactPoints);
-    leafSet.each(RingListener::joined);
-    ringId.ifPresent(
-        id -> {
-          reporter.entered(id, leafSet.leaves());
-          finish(Result.ok(id));
-        });
+    node.leafSet.each(RingListener::joined);
+    reporter.entered(ringId.orElseThrow(), node.leaves());
+    finish(Result.ok(ringId.orElseThrow()));
   }
 
   private void finish(Result<Id> result) {
@@ -291,59 +223,23 @@ final class RingMembership {
 
   /** Handles a message while this node is not a member. */
   void receivedOutside(Peer from, RingMessage message) {
-    if (message instanceof RingMessage.JoinRequest request) {
-      notYet(request.joiner());
-    } else if (message instanceof RingMessage.AwaitingQuorum expecting) {
-      onAwaitingQuorum(from, expecting);
-    } else if (message instanceof RingMessage.IdReply reply && idRequest.isPresent()) {
-      onIdReply(reply);
-    } else if (message instanceof RingMessage.JoinReply && idRequest.isPresent()) {
-      onIdReply(new RingMessage.IdReply(Optional.empty(), "the seed assigns no ids"));
-    } else if (message instanceof RingMessage.JoinReply reply) {
-      onJoinReply(from, reply);
-    } else if (message instanceof RingMessage.JoinRefused refused) {
-      refused(from, refused);
-    } else if (message instanceof RingMessage.Probe probe && probe.active()) {
-      probedBy(from);
-    }
-  }
-
-  /** Asks a member for the way in. In a public ring, any node could capture a founder so. */
-  private void probedBy(Peer member) {
-    if (founding.isEmpty() || isOneNodeEnough()) {
-      founding.ifPresent(quorum -> quorum.probedBy(member.endpoint()));
-      joining.ifPresent(search -> search.ask(member));
-    }
-  }
-
-  private void notYet(Peer joiner) {
-    if (state == State.SEEKING && founding.isPresent()) {
-      traffic.send(joiner, new RingMessage.AwaitingQuorum(founding.get().expected()));
+    if (message instanceof RingMessage.JoinRequest request
+        && joining.filter(JoinAttempt::mayFound).isEmpty()) {
+      joinHandler.refuse(request.joiner(), node.self + " has not joined a ring yet");
     } else {
-      joinHandler.refuse(joiner, self + " has not joined a ring yet");
+      joining.ifPresent(attempt -> attempt.received(from, message));
     }
   }
 
-  private void onAwaitingQuorum(Peer from, RingMessage.AwaitingQuorum expecting) {
-    founding.ifPresent(count -> count.heard(from, world.now()));
-    joining.ifPresent(
-        search ->
-            search.answered(
-                from.endpoint(),
-                "waiting for %d nodes to start a ring".formatted(expecting.expected())));
-    foundIfDue();
-  }
-
-  private void onJoinReply(Peer from, RingMessage.JoinReply reply) {
-    if (state != State.SEEKING || !isOurs(reply)) {
-      return;
+  void onJoinReply(Peer from, RingMessage.JoinReply reply) {
+    if (isOurs(reply)) {
+      ringId = Optional.of(reply.ringId());
+      state = State.ANNOUNCING;
+      joining.orElseThrow().search.stop();
+      reply.path().forEach(peer -> node.leafSet.each(listener -> listener.met(peer)));
+      node.probes.begin(from);
+      maintenance.gossip.consider(reply.leaves());
     }
-    ringId = Optional.of(reply.ringId());
-    state = State.ANNOUNCING;
-    joining.ifPresent(JoinSearch::stop);
-    reply.path().forEach(peer -> leafSet.each(listener -> listener.met(peer)));
-    probes.begin(from);
-    gossip.consider(reply.leaves());
   }
 
   /** Whether the reply is from this node's ring; true if the node has no ring yet. */
@@ -351,47 +247,30 @@ final class RingMembership {
     return ringId.isEmpty() || ringId.get().equals(reply.ringId());
   }
 
-  private void refused(Peer from, RingMessage.JoinRefused refused) {
-    if (state == State.SEEKING && refused.permanent() && isOneNodeEnough()) {
-      giveUp(Failure.of(Failure.Kind.REFUSED, refused.reason()));
-    } else {
-      joining.ifPresent(search -> search.answered(from.endpoint(), refused.reason()));
-    }
-  }
-
-  /** Whether one node's refusal ends the join. In a public ring that node may be hostile. */
-  private boolean isOneNodeEnough() {
-    return !leafSet.leaves().isLimited();
-  }
-
   void leave(boolean permanent, Runnable whenDone) {
     announceLeaving(permanent);
     state = State.LEFT;
     stopEverything();
     finish(Result.failed(Failure.Kind.CLOSED, "the node has left"));
-    world.after(LEAVE_DELAY, whenDone);
+    node.world.after(LEAVE_DELAY, whenDone);
   }
 
   private void announceLeaving(boolean permanent) {
     if (isMember()) {
-      List<Peer> leaves = leafSet.leaves().peers();
-      leaves.forEach(leaf -> traffic.send(leaf, new RingMessage.Leaving(leaves, permanent)));
+      List<Peer> leaves = node.leaves().peers();
+      leaves.forEach(leaf -> node.traffic.send(leaf, new RingMessage.Leaving(leaves, permanent)));
     }
   }
 
   private void stopEverything() {
-    stopTimers();
-    probes.clear();
+    endAttempt();
+    node.probes.clear();
     maintenance.stop();
   }
 
-  private void stopTimers() {
-    timers.forEach(Timer::cancel);
-    timers.clear();
-    joining.ifPresent(JoinSearch::stop);
+  private void endAttempt() {
+    joining.ifPresent(JoinAttempt::stop);
     joining = Optional.empty();
-    founding = Optional.empty();
-    idRequest = Optional.empty();
   }
 
   /** Whether this node is a leaf of other nodes. */
@@ -411,74 +290,13 @@ final class RingMembership {
     return ringId;
   }
 
-  void contactFailed(Endpoint endpoint, String reason) {
-    if (state == State.SEEKING) {
-      joining.ifPresent(search -> search.refused(endpoint, reason));
-    }
-  }
-
-  /**
-   * Drops a contact point that is an alias of this node. A joining node gives up if none is left.
-   */
-  void contactIsSelf(Endpoint endpoint) {
-    if (state == State.SEEKING) {
-      joining.ifPresent(search -> search.isSelf(endpoint));
-      boolean noneIsLeft = joining.filter(search -> search.contactPoints().isEmpty()).isPresent();
-      if (noneIsLeft && ringId.isEmpty() && founding.isEmpty()) {
-        giveUp(contacts.onlyItself());
-      } else {
-        contactFailed(endpoint, "that is this node");
-      }
-    }
-  }
-
-  /** Gives up joining if no responding contact point can reach this node. */
-  void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
-    if (state == State.SEEKING && joining.isPresent()) {
-      JoinSearch search = joining.get();
-      search.cannotReach(endpoint, certain, reason);
-      if (search.isCutOff()) {
-        giveUp(
-            Failure.of(
-                Failure.Kind.REFUSED,
-                "the nodes that responded cannot connect back to this node; correct the address"
-                    + " that it advertises: "
-                    + search.reasons()));
-      }
-    }
-  }
-
-  /**
-   * Handles a permanent refusal; returns whether it ended the join. A seed's refusal does, except
-   * that a node that rejoins, or joins a public ring, continues while other seeds remain. If the
-   * seeds are in another ring, its own may live on in its remembered peers.
-   */
-  boolean contactRefused(Endpoint endpoint, boolean isOtherRing, String reason) {
-    List<Endpoint> deciding =
-        isOtherRing && ringId.isPresent() ? contacts.all() : contacts.otherSeeds();
-    boolean ends = false;
-    if (state == State.SEEKING && !contacts.seeds().isEmpty() && deciding.contains(endpoint)) {
-      refusing.add(endpoint);
-      ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(deciding);
-    }
-    if (ends) {
-      giveUp(
-          Failure.of(
-              Failure.Kind.REFUSED, "cannot join through the seed " + endpoint + ": " + reason));
-    }
-    return ends;
-  }
-
   /**
    * Aborts the join without a {@link RingMessage.Leaving}, which peers would attribute to the other
    * process with this node's identity.
    */
   void duplicateDetected(String reason) {
-    if (state == State.SEEKING || state == State.ANNOUNCING) {
-      state = State.OUTSIDE;
-      stopEverything();
-      leafSet.forget();
-      finish(Result.failed(Failure.Kind.REFUSED, reason));
+    if (joining.isPresent()) {
+      abort(Failure.of(Failure.Kind.REFUSED, reason));
     }
   }
 
@@ -487,7 +305,7 @@ final class RingMembership {
         !isMember() || ringId.isPresent(),
         "the node is a member of a ring, but does not know the ring's id");
     Invariant.holds(
-        isMember() || probes.isEmpty(),
+        isMember() || node.probes.isEmpty(),
         "the node has liveness probes in flight, although it is not a member of a ring");
     Invariant.holds(
         joining.isPresent() == (state == State.SEEKING || state == State.ANNOUNCING),

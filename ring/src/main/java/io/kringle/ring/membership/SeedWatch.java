@@ -4,12 +4,10 @@ import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * Probes the address of a seed that was a leaf and has departed. The founder of a ring has no seeds
@@ -26,10 +24,7 @@ final class SeedWatch implements RingListener {
 
   private static final int MAX_PROBERS = 8;
 
-  private final World world;
-  private final LiveLeafSet leafSet;
-  private final RememberedPeers remembered;
-  private final Supplier<RingMessage.Probe> probe;
+  private final RingContext node;
 
   /** The seeds that are probed, with the time of their departure. */
   private final Map<Endpoint, Long> missing = new LinkedHashMap<>();
@@ -37,22 +32,15 @@ final class SeedWatch implements RingListener {
   private List<Endpoint> seeds = List.of();
   private Timer timer = Timer.NONE;
 
-  SeedWatch(
-      World world,
-      LiveLeafSet leafSet,
-      RememberedPeers remembered,
-      Supplier<RingMessage.Probe> probe) {
-    this.world = world;
-    this.leafSet = leafSet;
-    this.remembered = remembered;
-    this.probe = probe;
+  SeedWatch(RingContext node) {
+    this.node = node;
   }
 
   /** Starts watching, also the seeds that have departed while this node was down. */
   void start(List<Endpoint> given) {
     seeds = List.copyOf(given);
-    if (leafSet.leaves().isWholeRing()) {
-      remembered.snapshot().forEach(known -> watch(known.peer().endpoint()));
+    if (node.leaves().isWholeRing()) {
+      node.remembered.snapshot().forEach(known -> watch(known.peer().endpoint()));
     }
   }
 
@@ -65,18 +53,18 @@ final class SeedWatch implements RingListener {
   @Override
   public void departed(Peer peer, boolean inherited) {
     // One prober is enough, and in a large ring many leaves would probe the same seed.
-    if (inherited || leafSet.leaves().peers().size() < MAX_PROBERS) {
+    if (inherited || node.leaves().peers().size() < MAX_PROBERS) {
       watch(peer.endpoint());
     }
   }
 
   private void watch(Endpoint address) {
     if (seeds.contains(address)
-        && leafSet.leaves().peers().stream().noneMatch(leaf -> leaf.endpoint().equals(address))) {
+        && node.leaves().peers().stream().noneMatch(leaf -> leaf.endpoint().equals(address))) {
       if (missing.isEmpty()) {
-        timer = world.after(INTERVAL, this::probeAll);
+        timer = node.world.after(INTERVAL, this::probeAll);
       }
-      missing.put(address, world.now());
+      missing.put(address, node.world.now());
     }
   }
 
@@ -97,10 +85,11 @@ final class SeedWatch implements RingListener {
   }
 
   private void probeAll() {
-    missing.values().removeIf(since -> world.now() - since > MAX_NANOS);
+    missing.values().removeIf(since -> node.world.now() - since > MAX_NANOS);
     if (!missing.isEmpty()) {
-      timer = world.after(INTERVAL, this::probeAll);
-      List.copyOf(missing.keySet()).forEach(seed -> world.contact(seed, probe.get()));
+      timer = node.world.after(INTERVAL, this::probeAll);
+      List.copyOf(missing.keySet())
+          .forEach(seed -> node.world.contact(seed, node.probes.request()));
     }
   }
 }

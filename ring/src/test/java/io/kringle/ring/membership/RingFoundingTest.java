@@ -94,7 +94,7 @@ class RingFoundingTest extends OneNode {
   void logsPendingJoinUntilQuorumIsReached() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new AwaitingQuorum(3));
-    world.pass(JoinProgressLog.INTERVAL);
+    world.pass(JoinAttempt.LOG_INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
         .satisfies(
@@ -107,7 +107,7 @@ class RingFoundingTest extends OneNode {
     ring.received(NEAR, new AwaitingQuorum(3));
     ring.received(FAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isTrue();
-    world.pass(JoinProgressLog.INTERVAL.multipliedBy(3));
+    world.pass(JoinAttempt.LOG_INTERVAL.multipliedBy(3));
     assertThat(world.reported("join-pending")).hasSize(1);
   }
 
@@ -115,7 +115,7 @@ class RingFoundingTest extends OneNode {
   void logsNodesWhoseAddressesDifferFromSeedList() {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
     ring.received(FAR, new AwaitingQuorum(3));
-    world.pass(JoinProgressLog.INTERVAL);
+    world.pass(JoinAttempt.LOG_INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
         .asString()

@@ -1,0 +1,83 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
+import io.kringle.ring.membership.RingMessage.LeavesRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Looks for the ring of a client that has no contact, at its seeds and remembered peers. It also
+ * collects the evidence that another ring has taken the place of the client's own.
+ */
+final class ClientSearch {
+  /** Shuffled, so that many clients spread over the seeds. */
+  private static final JoinSearch.Strategy STRATEGY =
+      new JoinSearch.Strategy(true, 2, Duration.ofMillis(300));
+
+  private final World world;
+  private final RememberedPeers remembered;
+  private List<Endpoint> seeds = List.of();
+  private Optional<JoinSearch> running = Optional.empty();
+
+  /** Present from the first failed attempt to find the ring until one of its members responds. */
+  private Optional<RingReplacement> outage = Optional.empty();
+
+  ClientSearch(World world, RememberedPeers remembered) {
+    this.world = world;
+    this.remembered = remembered;
+  }
+
+  void setSeeds(List<Endpoint> given) {
+    seeds = List.copyOf(given);
+  }
+
+  boolean isSeed(Endpoint endpoint) {
+    return seeds.contains(endpoint);
+  }
+
+  List<Endpoint> contactPoints() {
+    Stream<Endpoint> known = remembered.snapshot().stream().map(each -> each.peer().endpoint());
+    return Stream.concat(seeds.stream(), known).filter(Endpoint::isDialable).distinct().toList();
+  }
+
+  /** Starts the search, unless it is running. */
+  void start() {
+    if (running.isEmpty() && !contactPoints().isEmpty()) {
+      running = Optional.of(new JoinSearch(world, new LeavesRequest(0), STRATEGY, contactPoints()));
+      running.get().start();
+    }
+  }
+
+  void stop() {
+    running.ifPresent(JoinSearch::stop);
+    running = Optional.empty();
+  }
+
+  boolean isRunning() {
+    return running.isPresent();
+  }
+
+  void refused(Endpoint endpoint, String reason) {
+    running.ifPresent(search -> search.refused(endpoint, reason));
+  }
+
+  String reasons() {
+    return running.map(JoinSearch::reasons).orElse("no response");
+  }
+
+  /** Returns the evidence of the current outage, which began with these members known. */
+  RingReplacement outage(List<Peer> members) {
+    if (outage.isEmpty()) {
+      outage = Optional.of(new RingReplacement(world, seeds, members, remembered));
+    }
+    return outage.get();
+  }
+
+  void endOutage() {
+    outage = Optional.empty();
+  }
+}

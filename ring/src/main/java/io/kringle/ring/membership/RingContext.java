@@ -1,0 +1,38 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
+import java.util.function.Supplier;
+
+/** Holds what the parts of a member's ring protocol share: its environment and its neighbours. */
+final class RingContext {
+  final World world;
+  final RingConfig config;
+  final Peer self;
+  final RememberedPeers remembered;
+  final LeafTraffic traffic;
+  final FailedPeers failedPeers = new FailedPeers(RingConfig.REMEMBER_DEAD);
+  final LiveLeafSet leafSet;
+  final Probes probes;
+
+  RingContext(
+      World world,
+      RingConfig config,
+      LeafSet alone,
+      RememberedPeers remembered,
+      Supplier<RingMessage.Probe> probe,
+      Probes.Verdict verdict) {
+    this.world = world;
+    this.config = config;
+    this.self = alone.self();
+    this.remembered = remembered;
+    this.traffic = new LeafTraffic(world);
+    this.leafSet = new LiveLeafSet(world, config, alone);
+    this.probes = new Probes(world, config, traffic, probe, verdict);
+  }
+
+  LeafSet leaves() {
+    return leafSet.leaves();
+  }
+}
