@@ -1,7 +1,6 @@
 package io.kringle.routing;
 
 import io.kringle.common.Deadline;
-import io.kringle.common.Deadlines;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
@@ -10,13 +9,12 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Referral;
 import io.kringle.routing.table.NextHop;
+import io.kringle.routing.table.RoutingContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,14 +48,12 @@ final class Forwarder {
   private static final long MIN_BACK_OFF = Duration.ofMillis(100).toNanos();
   private static final int MAX_DOUBLINGS = 3;
 
-  private final World world;
-  private final RingView ring;
+  private final RoutingContext node;
   private final NextHop nextHop;
   private final Upcalls upcalls;
   private final LocalDelivery localDelivery;
   private final Acknowledgements acknowledgements;
   private final UnacknowledgedHops unacknowledged;
-  private final Deadlines deadlines;
   private final DeferredCalls deferred;
   private final OriginRetransmitter retransmitter;
   private final RouterCounters counters;
@@ -65,31 +61,27 @@ final class Forwarder {
   private final Set<Parked> parked = new LinkedHashSet<>();
 
   Forwarder(
-      World world,
-      RingView ring,
+      RoutingContext node,
       NextHop nextHop,
       Upcalls upcalls,
       LocalDelivery localDelivery,
       Acknowledgements acknowledgements,
       UnacknowledgedHops unacknowledged,
-      Deadlines deadlines,
       DeferredCalls deferred,
       OriginRetransmitter retransmitter,
       RouterCounters counters,
       RouterConfig config) {
-    this.world = world;
-    this.ring = ring;
+    this.node = node;
     this.nextHop = nextHop;
     this.upcalls = upcalls;
     this.localDelivery = localDelivery;
     this.acknowledgements = acknowledgements;
     this.unacknowledged = unacknowledged;
-    this.deadlines = deadlines;
     this.deferred = deferred;
     this.retransmitter = retransmitter;
     this.counters = counters;
     this.maxParked = config.maxInFlight();
-    ring.listen(
+    node.ring.listen(
         new RingListener() {
           @Override
           public void leafSetChanged(LeafSet before, LeafSet after) {
@@ -102,7 +94,7 @@ final class Forwarder {
 
   /** Sends a local message. Handlers and hooks run in a later step, never within the call. */
   void begin(RoutedMessage routed) {
-    if (routed.holder().filter(ring.self()::equals).isPresent()) {
+    if (routed.holder().filter(node.ring.self()::equals).isPresent()) {
       deferred.add(() -> localDelivery.deliver(routed));
       return;
     }
@@ -116,7 +108,7 @@ final class Forwarder {
 
   /** Sends a local request to one peer. */
   void begin(RoutedMessage routed, Peer to) {
-    if (to.id().equals(ring.self().id())) {
+    if (to.id().equals(node.ring.self().id())) {
       deferred.add(() -> localDelivery.deliver(routed));
     } else {
       send(routed, to);
@@ -144,14 +136,14 @@ final class Forwarder {
       return;
     }
     Optional<Peer> next = nextHop.towards(hop.key(), routed.avoided());
-    if (!ring.ownsArc() || (next.isEmpty() && !ring.owns(hop.key()))) {
-      world.send(from, new Nack(hop.sequence()));
+    if (!node.ring.ownsArc() || (next.isEmpty() && !node.ring.owns(hop.key()))) {
+      node.world.send(from, new Nack(hop.sequence()));
       return;
     }
     if (from.isClient() && next.isPresent()) {
       List<Peer> closer = nextHop.referral(hop.key(), next.get());
       if (!closer.isEmpty()) {
-        world.send(from, new Referral(hop.sequence(), closer));
+        node.world.send(from, new Referral(hop.sequence(), closer));
         return;
       }
     }
@@ -225,7 +217,7 @@ final class Forwarder {
     Optional<Peer> next = next(routed);
     if (next.isPresent() && routed.avoided().size() <= MAX_AVOIDED) {
       send(routed, next.get());
-    } else if (ring.owns(routed.key())) {
+    } else if (node.ring.owns(routed.key())) {
       proceed(routed, next);
     } else {
       park(routed);
@@ -234,7 +226,8 @@ final class Forwarder {
 
   /** Whether a node was neither found dead nor replaced by a new incarnation. */
   private boolean mayLive(Peer peer) {
-    return !ring.isFailed(peer.id()) && ring.find(peer.id()).map(peer::equals).orElse(true);
+    return !node.ring.isFailed(peer.id())
+        && node.ring.find(peer.id()).map(peer::equals).orElse(true);
   }
 
   private void holderSilent(RoutedMessage routed, boolean mayLive) {
@@ -248,7 +241,7 @@ final class Forwarder {
 
   /** Whether to keep retrying a message; if not, counts it as lost. */
   private boolean mayRetry(RoutedMessage routed) {
-    boolean mayRetry = routed.troubledFor(world.now()) <= TIMEOUT.toNanos();
+    boolean mayRetry = routed.troubledFor(node.world.now()) <= TIMEOUT.toNanos();
     if (!mayRetry) {
       counters.lost++;
     }
@@ -265,7 +258,7 @@ final class Forwarder {
     Optional<ForwardHook<Message>> hook = upcalls.hookOf(routed);
     if (hook.isEmpty()) {
       move(routed, next);
-    } else if (next.isPresent() || ring.owns(routed.key())) {
+    } else if (next.isPresent() || node.ring.owns(routed.key())) {
       if (next.isPresent() || !localDelivery.isRepeated(routed)) {
         decide(routed, hook.get(), next);
       }
@@ -278,7 +271,8 @@ final class Forwarder {
     ForwardHook.Decision decision;
     try {
       Message message = upcalls.message(routed);
-      decision = hook.forward(LocalDelivery.delivery(routed), message, next.orElse(ring.self()));
+      decision =
+          hook.forward(LocalDelivery.delivery(routed), message, next.orElse(node.ring.self()));
     } catch (RuntimeException refusal) {
       // As with a handler, an exception fails only this message.
       localDelivery.refuse(routed, Failure.Kind.REFUSED, LocalDelivery.text(refusal));
@@ -295,7 +289,7 @@ final class Forwarder {
   private void move(RoutedMessage routed, Optional<Peer> next) {
     if (next.isPresent()) {
       send(routed, next.get());
-    } else if (ring.owns(routed.key())) {
+    } else if (node.ring.owns(routed.key())) {
       localDelivery.deliver(routed);
     } else {
       parkUnlessLost(routed);
@@ -332,13 +326,13 @@ final class Forwarder {
     routed.avoidNone();
     Parked rest = new Parked(routed);
     parked.add(rest);
-    deadlines.set(rest, MIN_BACK_OFF << Math.min(routed.retries(), MAX_DOUBLINGS));
+    node.deadlines.set(rest, MIN_BACK_OFF << Math.min(routed.retries(), MAX_DOUBLINGS));
     routed.retried();
   }
 
   private void wakeAll() {
     for (Parked rest : List.copyOf(parked)) {
-      deadlines.cancel(rest);
+      node.deadlines.cancel(rest);
       rest.expire();
     }
   }

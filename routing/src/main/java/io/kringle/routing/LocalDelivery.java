@@ -1,6 +1,7 @@
 package io.kringle.routing;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Codec;
@@ -13,6 +14,7 @@ import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
+import io.kringle.routing.table.RoutingContext;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -30,7 +32,7 @@ final class LocalDelivery {
       };
 
   private final World world;
-  private final Id self;
+  private final Peer self;
   private final Codec codec;
   private final Upcalls upcalls;
   private final ReplyCache replies;
@@ -38,34 +40,31 @@ final class LocalDelivery {
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
   private final int maxBodyBytes;
-  private final LocalReplies localReplies;
+
+  /** Receives the replies to requests that this node has sent to itself. */
+  private final PendingRequests pending;
+
+  private final DeferredCalls deferred;
 
   LocalDelivery(
-      World world,
-      Id self,
+      RoutingContext node,
       Codec codec,
       RouterConfig config,
       Upcalls upcalls,
       Acknowledgements acknowledgements,
       RouterCounters counters,
-      LocalReplies localReplies) {
-    this.world = world;
-    this.self = self;
+      PendingRequests pending,
+      DeferredCalls deferred) {
+    this.world = node.world;
+    this.self = node.ring.self();
     this.codec = codec;
     this.upcalls = upcalls;
     this.replies = new ReplyCache(world, config.replies());
     this.acknowledgements = acknowledgements;
     this.counters = counters;
     this.maxBodyBytes = config.maxBodyBytes();
-    this.localReplies = localReplies;
-  }
-
-  /** Receives the replies to requests that this node has sent to itself. */
-  interface LocalReplies {
-    void answered(long request, Result<Bytes> answer);
-
-    /** A local handler has the request, even if ownership of its key has moved. */
-    void inProgress(long request);
+    this.pending = pending;
+    this.deferred = deferred;
   }
 
   /** Passes a message to its handler, unless it is a duplicate. */
@@ -160,8 +159,8 @@ final class LocalDelivery {
   }
 
   private void sendInProgress(Peer origin, long request) {
-    if (origin.id().equals(self)) {
-      localReplies.inProgress(request);
+    if (origin.id().equals(self.id())) {
+      pending.inProgress(request, self);
     } else {
       world.send(origin, new InProgress(request));
     }
@@ -193,8 +192,8 @@ final class LocalDelivery {
 
   /** Needs no timer: if the reply is lost, the origin retries. */
   private void send(RoutedMessage routed, Result<Bytes> answer) {
-    if (routed.origin.id().equals(self)) {
-      localReplies.answered(routed.request, answer);
+    if (routed.origin.id().equals(self.id())) {
+      deferred.add(() -> pending.answered(routed.request, answer));
       return;
     }
     long acked = settled(routed);

@@ -1,7 +1,6 @@
 package io.kringle.routing;
 
 import io.kringle.common.Bytes;
-import io.kringle.common.Deadlines;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -24,15 +23,12 @@ import io.kringle.routing.messages.RoutingMessage.Referral;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
-import io.kringle.routing.messages.SequenceGenerator;
 import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.routing.secure.Trust;
 import io.kringle.routing.table.NextHop;
-import io.kringle.routing.table.RoundTrips;
-import io.kringle.routing.table.RoutingTable;
+import io.kringle.routing.table.RoutingContext;
 import io.kringle.routing.table.TableMaintenance;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -53,13 +49,10 @@ public final class Router implements Routing {
   private final Peer self;
   private final Codec codec;
   private final RingView ring;
+  private final RoutingContext node;
   private final RouterConfig config;
   private final RouterCounters counters = new RouterCounters();
-  private final SequenceGenerator sequences;
   private final DeferredCalls deferred;
-  private final Deadlines deadlines;
-  private final RoundTrips trips;
-  private final RoutingTable table;
   private final NextHop nextHop;
   private final TableMaintenance maintenance;
   private final Acknowledgements acknowledgements;
@@ -71,7 +64,6 @@ public final class Router implements Routing {
   private final Forwarder forwarder;
   private final Trust trust;
   private final OwnerSearches searches;
-  private final OutboundRouting outbound;
 
   /**
    * Creates a router that trusts all nodes. It sends nothing until it is used or the ring is
@@ -91,41 +83,31 @@ public final class Router implements Routing {
     this.ring = ring;
     this.config = config;
     this.trust = security.trust();
-    trips = new RoundTrips(RouterConfig.ACK_DELAY);
-    sequences = new SequenceGenerator(world.random());
+    node = new RoutingContext(world, ring, RouterConfig.ACK_DELAY);
     deferred = new DeferredCalls(world);
-    deadlines = new Deadlines(world);
-    table = new RoutingTable(self.id(), trips);
-    nextHop = new NextHop(ring, table);
-    maintenance =
-        new TableMaintenance(
-            world, ring, table, trips, deadlines, sequences, RouterConfig.TABLE_SILENCE);
+    nextHop = new NextHop(ring, node.table);
+    maintenance = new TableMaintenance(node, RouterConfig.TABLE_SILENCE);
     acknowledgements = new Acknowledgements(world, RouterConfig.ACK_DELAY);
-    unacknowledged =
-        new UnacknowledgedHops(
-            world, trips, deadlines, sequences, 2 * config.maxInFlight(), this::silent);
+    unacknowledged = new UnacknowledgedHops(node, 2 * config.maxInFlight(), this::silent);
     upcalls = new Upcalls(codec);
-    pending = new PendingRequests(world, codec, deadlines, config.maxInFlight());
+    pending = new PendingRequests(world, codec, node.deadlines, config.maxInFlight());
     localDelivery =
         new LocalDelivery(
-            world, self.id(), codec, config, upcalls, acknowledgements, counters, new Own());
-    retransmitter = new OriginRetransmitter(world, self, this::again);
+            node, codec, config, upcalls, acknowledgements, counters, pending, deferred);
+    retransmitter = new OriginRetransmitter(world, self, this::send);
     forwarder =
         new Forwarder(
-            world,
-            ring,
+            node,
             nextHop,
             upcalls,
             localDelivery,
             acknowledgements,
             unacknowledged,
-            deadlines,
             deferred,
             retransmitter,
             counters,
             config);
-    searches = new OwnerSearches(world, ring, security, table, trips, deadlines, sequences);
-    outbound = new OutboundRouting(trust, ring, upcalls, searches, forwarder);
+    searches = new OwnerSearches(node, security);
     if (!self.isClient()) {
       ring.listen(maintenance);
     }
@@ -146,18 +128,17 @@ public final class Router implements Routing {
       counters.lost++;
       return;
     }
-    outbound.begin(RoutedMessage.begin(Kind.ROUTE, key, self, sequences.next(), body, message));
+    send(RoutedMessage.begin(Kind.ROUTE, key, self, node.sequences.next(), body, message));
   }
 
   @Override
   public void ask(Id key, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    begin(Kind.ASK, key, request, options, outbound::begin, done);
+    begin(Kind.ASK, key, request, options, this::send, done);
   }
 
   @Override
   public void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    Consumer<RoutedMessage> send = routed -> outbound.begin(routed, peer);
-    begin(Kind.DIRECT, peer.id(), request, options, send, done);
+    begin(Kind.DIRECT, peer.id(), request, options, routed -> send(routed, peer), done);
   }
 
   private void begin(
@@ -176,7 +157,8 @@ public final class Router implements Routing {
       String text = config.maxInFlight() + " requests are already in flight; retry later";
       fail(Failure.of(Failure.Kind.OVERLOADED, text), done);
     } else {
-      RoutedMessage routed = RoutedMessage.begin(kind, key, self, sequences.next(), body, request);
+      RoutedMessage routed =
+          RoutedMessage.begin(kind, key, self, node.sequences.next(), body, request);
       pending.begin(routed, options, send, done);
     }
   }
@@ -185,16 +167,39 @@ public final class Router implements Routing {
     deferred.add(() -> done.accept(Result.failed(failure)));
   }
 
+  /** With secure routing, first searches for the owner. */
+  private void send(RoutedMessage routed) {
+    if (trust == Trust.NO_NODE && isSearchedFor(routed)) {
+      routed.answeredByNone();
+      searches.find(routed.key(), owner -> send(routed, owner));
+    } else {
+      forwarder.begin(routed);
+    }
+  }
+
+  /** A hook must see its messages in transit, and a request in progress stays at its handler. */
+  private boolean isSearchedFor(RoutedMessage routed) {
+    return ring.isActive() && routed.holder().isEmpty() && upcalls.hookOf(routed).isEmpty();
+  }
+
+  /** With secure routing, accepts a reply only from the node that received the request. */
+  private void send(RoutedMessage routed, Peer to) {
+    if (trust == Trust.NO_NODE) {
+      routed.answeredBy(to);
+    }
+    if (!routed.isOver()) {
+      forwarder.begin(routed, to);
+    }
+  }
+
   @Override
   public OptionalLong roundTripNanos(Id peer) {
-    return trips.to(peer);
+    return node.trips.to(peer);
   }
 
   @Override
   public List<Peer> contacts() {
-    List<Peer> contacts = new ArrayList<>(table.size());
-    table.forEachFrom(0, entry -> contacts.add(entry.peer()));
-    return contacts;
+    return node.table.peersFrom(0);
   }
 
   @Override
@@ -304,22 +309,6 @@ public final class Router implements Routing {
     forwarder.silent(routed, peer);
   }
 
-  private void again(RoutedMessage routed) {
-    outbound.begin(routed);
-  }
-
-  private final class Own implements LocalDelivery.LocalReplies {
-    @Override
-    public void answered(long request, Result<Bytes> answer) {
-      deferred.add(() -> pending.answered(request, answer));
-    }
-
-    @Override
-    public void inProgress(long request) {
-      pending.inProgress(request, self);
-    }
-  }
-
   public RouterStats stats() {
     return new RouterStats(
         counters.routed,
@@ -329,13 +318,13 @@ public final class Router implements Routing {
         counters.lost,
         counters.repliesFromCache,
         pending.size(),
-        table.size());
+        node.table.size());
   }
 
   /** Throws an {@link IllegalStateException} if an invariant is violated. Holds between steps. */
   public void checkInvariants() {
-    deadlines.checkInvariants();
-    table.checkInvariants();
+    node.deadlines.checkInvariants();
+    node.table.checkInvariants();
     acknowledgements.checkInvariants();
     unacknowledged.checkInvariants();
     pending.checkInvariants();

@@ -1,18 +1,16 @@
 package io.kringle.routing;
 
 import io.kringle.common.Deadline;
-import io.kringle.common.Deadlines;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Hop;
-import io.kringle.routing.messages.SequenceGenerator;
-import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,32 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: each hop has a deadline.
  */
 final class UnacknowledgedHops {
-  private final World world;
-  private final RoundTrips trips;
-  private final Deadlines deadlines;
-  private final SequenceGenerator sequences;
-  private final TimeoutListener silence;
+  private final RoutingContext node;
+  private final BiConsumer<Peer, RoutedMessage> silence;
   private final int max;
   private final Map<Long, Sent> hops = new LinkedHashMap<>();
 
-  UnacknowledgedHops(
-      World world,
-      RoundTrips trips,
-      Deadlines deadlines,
-      SequenceGenerator sequences,
-      int max,
-      TimeoutListener silence) {
-    this.world = world;
-    this.trips = trips;
-    this.deadlines = deadlines;
-    this.sequences = sequences;
+  /** {@code silence} receives the hops that have timed out. */
+  UnacknowledgedHops(RoutingContext node, int max, BiConsumer<Peer, RoutedMessage> silence) {
+    this.node = node;
     this.max = max;
     this.silence = silence;
-  }
-
-  /** Receives the hops that have timed out. */
-  interface TimeoutListener {
-    void silent(Peer peer, RoutedMessage routed);
   }
 
   boolean isFull() {
@@ -55,7 +37,7 @@ final class UnacknowledgedHops {
 
   /** Sends a message to the next node; returns false if it could not be sent. */
   boolean send(RoutedMessage routed, Peer to) {
-    long sequence = sequences.next();
+    long sequence = node.sequences.next();
     Hop hop =
         new Hop(
             sequence,
@@ -65,12 +47,12 @@ final class UnacknowledgedHops {
             routed.request,
             routed.hops + 1,
             routed.body);
-    if (!world.send(to, hop)) {
+    if (!node.world.send(to, hop)) {
       return false;
     }
-    Sent sent = new Sent(sequence, to, routed, world.now());
+    Sent sent = new Sent(sequence, to, routed, node.world.now());
     hops.put(sequence, sent);
-    deadlines.set(sent, trips.timeout(to.id()));
+    node.deadlines.set(sent, node.trips.timeout(to.id()));
     routed.await(to);
     return true;
   }
@@ -81,7 +63,7 @@ final class UnacknowledgedHops {
     if (sent == null) {
       return false;
     }
-    trips.sample(from.id(), world.now() - sent.at);
+    node.trips.sample(from.id(), node.world.now() - sent.at);
     sent.routed.await(null);
     return true;
   }
@@ -104,7 +86,7 @@ final class UnacknowledgedHops {
       return null;
     }
     hops.remove(sequence);
-    deadlines.cancel(sent);
+    node.deadlines.cancel(sent);
     return sent;
   }
 
@@ -134,7 +116,7 @@ final class UnacknowledgedHops {
     @Override
     protected void expire() {
       hops.remove(sequence);
-      silence.silent(to, routed);
+      silence.accept(to, routed);
     }
   }
 }

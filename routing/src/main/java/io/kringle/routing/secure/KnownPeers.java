@@ -65,7 +65,7 @@ final class KnownPeers {
   /** Returns up to {@code count} random peers. */
   List<Peer> some(int count, RandomGenerator random) {
     List<Peer> all = new ArrayList<>(ring.leafSet().peers());
-    table.forEachFrom(0, entry -> all.add(entry.peer()));
+    all.addAll(table.peersFrom(0));
     List<Peer> some = new ArrayList<>();
     while (some.size() < count && !all.isEmpty()) {
       some.add(all.remove(random.nextInt(all.size())));

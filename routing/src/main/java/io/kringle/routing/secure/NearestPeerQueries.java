@@ -1,14 +1,11 @@
 package io.kringle.routing.secure;
 
 import io.kringle.common.Deadline;
-import io.kringle.common.Deadlines;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.SignedPeer;
-import io.kringle.ring.World;
-import io.kringle.routing.messages.SequenceGenerator;
-import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingContext;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,24 +21,13 @@ final class NearestPeerQueries {
   /** The timeout of the retry. Fixed, since round-trip estimates may come from a hostile node. */
   private static final long LAST_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
-  private final World world;
+  private final RoutingContext node;
   private final AddressBook book;
-  private final RoundTrips trips;
-  private final Deadlines deadlines;
-  private final SequenceGenerator sequences;
   private final Map<Long, Query> requests = new LinkedHashMap<>();
 
-  NearestPeerQueries(
-      World world,
-      AddressBook book,
-      RoundTrips trips,
-      Deadlines deadlines,
-      SequenceGenerator sequences) {
-    this.world = world;
+  NearestPeerQueries(RoutingContext node, AddressBook book) {
+    this.node = node;
     this.book = book;
-    this.trips = trips;
-    this.deadlines = deadlines;
-    this.sequences = sequences;
   }
 
   /** Receives the outcome of a query. */
@@ -56,9 +42,9 @@ final class NearestPeerQueries {
   }
 
   void ask(Peer peer, Id key, Outcome outcome) {
-    Query request = new Query(sequences.next(), peer, key, outcome);
+    Query request = new Query(node.sequences.next(), peer, key, outcome);
     requests.put(request.sequence, request);
-    request.send(trips.timeout(peer.id()));
+    request.send(node.trips.timeout(peer.id()));
   }
 
   /** Handles a reply, unless its query has ended or was sent to another peer. */
@@ -66,7 +52,7 @@ final class NearestPeerQueries {
     Query request = requests.get(sequence);
     if (request != null && request.peer.equals(from)) {
       requests.remove(sequence);
-      deadlines.cancel(request);
+      node.deadlines.cancel(request);
       request.outcome.answered(from, named);
     }
   }
@@ -94,8 +80,8 @@ final class NearestPeerQueries {
 
     /** A query that cannot be sent counts as lost. */
     void send(long timeout) {
-      world.send(peer, book.request(sequence, key));
-      deadlines.set(this, timeout);
+      node.world.send(peer, book.request(sequence, key));
+      node.deadlines.set(this, timeout);
     }
 
     @Override

@@ -1,22 +1,18 @@
 package io.kringle.routing.secure;
 
-import io.kringle.common.Deadlines;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
 import io.kringle.ring.SignedPeer;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.NearestReply;
 import io.kringle.routing.messages.RoutingMessage.NearestRequest;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
-import io.kringle.routing.messages.SequenceGenerator;
 import io.kringle.routing.secure.OwnerSearch.Effort;
-import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingContext;
 import io.kringle.routing.table.RoutingTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,55 +31,45 @@ import java.util.function.LongSupplier;
 public final class OwnerSearches implements RingListener {
   static final int MAX_SEARCHES = 1_024;
 
-  private final RingView ring;
   private final Trust trust;
   private final RoutingTable table;
   private final KnownPeers knownPeers;
   private final AddressBook book;
   private final NearestPeerQueries requests;
   private final OwnerSearch.Context context;
-  private final SequenceGenerator sequences;
   private final SelfLookup selfLookup;
-  private final World world;
+  private final RoutingContext node;
   private final Map<Id, List<Consumer<Peer>>> inFlight = new LinkedHashMap<>();
 
-  /** {@code defaultTable} is used if all nodes are trusted. */
-  public OwnerSearches(
-      World world,
-      RingView ring,
-      SecureRoutingConfig security,
-      RoutingTable defaultTable,
-      RoundTrips trips,
-      Deadlines deadlines,
-      SequenceGenerator sequences) {
-    this.world = world;
-    this.ring = ring;
+  /** The router's own table is used if all nodes are trusted. */
+  public OwnerSearches(RoutingContext node, SecureRoutingConfig security) {
+    this.node = node;
     this.trust = security.trust();
-    this.sequences = sequences;
-    ConstrainedCells cells = new ConstrainedCells(ring.self().id(), security.maxEntriesPerSubnet());
-    table = trust == Trust.NO_NODE ? cells.table() : defaultTable;
-    knownPeers = new KnownPeers(ring, table);
+    ConstrainedCells cells =
+        new ConstrainedCells(node.ring.self().id(), security.maxEntriesPerSubnet());
+    table = trust == Trust.NO_NODE ? cells.table() : node.table;
+    knownPeers = new KnownPeers(node.ring, table);
     book = new AddressBook(security.signatures());
-    requests = new NearestPeerQueries(world, book, trips, deadlines, sequences);
+    requests = new NearestPeerQueries(node, book);
     context =
         new OwnerSearch.Context(
             knownPeers,
-            new DensityTest(ring),
+            new DensityTest(node.ring),
             requests,
             book,
             security.maxLeavesPerSubnet(),
-            world.random());
+            node.world.random());
     // Only simulations use secure routing without signatures.
     LongSupplier numbers =
         security
             .signatures()
-            .<LongSupplier>map(own -> () -> own.secret(world.random()))
-            .orElse(sequences::next);
-    selfLookup = new SelfLookup(world, ring, book, numbers, this::findNeighbours);
+            .<LongSupplier>map(own -> () -> own.secret(node.world.random()))
+            .orElse(node.sequences::next);
+    selfLookup = new SelfLookup(node.world, node.ring, book, numbers, this::findNeighbours);
     if (trust == Trust.NO_NODE) {
-      ring.listen(this);
-      ring.listen(new TableSurvey(world, ring, cells, this::survey));
-      ring.listen(selfLookup);
+      node.ring.listen(this);
+      node.ring.listen(new TableSurvey(node.world, node.ring, cells, this::survey));
+      node.ring.listen(selfLookup);
     }
   }
 
@@ -91,7 +77,7 @@ public final class OwnerSearches implements RingListener {
   @Override
   public void arrived(Peer leaf) {
     if (!book.knows(leaf)) {
-      world.send(leaf, book.request(sequences.next(), ring.self().id()));
+      node.world.send(leaf, book.request(node.sequences.next(), node.ring.self().id()));
     }
   }
 
@@ -108,13 +94,13 @@ public final class OwnerSearches implements RingListener {
   /** Offers a live peer to the table, if its address is verified. */
   public void heard(Peer peer) {
     if (trust == Trust.NO_NODE && book.knows(peer)) {
-      table.offer(peer, world.now(), world.now());
+      table.offer(peer, node.world.now(), node.world.now());
     }
   }
 
   /** Verifies a peer's own address, if this node may have to report it. */
   private void introduced(Peer from, SignedPeer address) {
-    boolean isOfUse = ring.leafSet().contains(from.id()) || table.wants(from.id());
+    boolean isOfUse = node.ring.leafSet().contains(from.id()) || table.wants(from.id());
     if (trust == Trust.NO_NODE && isOfUse && address.peer().equals(from)) {
       book.check(address);
       heard(from);
@@ -128,7 +114,7 @@ public final class OwnerSearches implements RingListener {
   public void find(Id key, Consumer<Peer> done) {
     List<Consumer<Peer>> others = inFlight.get(key);
     if (isAmongLeaves(key)) {
-      done.accept(ring.leafSet().closest(key));
+      done.accept(node.ring.leafSet().closest(key));
     } else if (others != null) {
       others.add(done);
     } else if (inFlight.size() < MAX_SEARCHES) {
@@ -138,7 +124,7 @@ public final class OwnerSearches implements RingListener {
   }
 
   private boolean isAmongLeaves(Id key) {
-    LeafSet leaves = ring.leafSet();
+    LeafSet leaves = node.ring.leafSet();
     return leaves.arc().contains(key) || leaves.covers(key) && !leaves.mayHaveGaps();
   }
 
@@ -155,13 +141,14 @@ public final class OwnerSearches implements RingListener {
   }
 
   private void findNeighbours(List<Peer> others) {
-    new OwnerSearch(ring.self().id(), Effort.FULL, context, ring::discovered).begin(others);
+    new OwnerSearch(node.ring.self().id(), Effort.FULL, context, node.ring::discovered)
+        .begin(others);
   }
 
   /** Answers another node's search. */
   private void requested(Peer from, long sequence, Id key) {
-    if (ring.isActive()) {
-      world.send(from, book.answer(sequence, knownPeers.near(key)));
+    if (node.ring.isActive()) {
+      node.world.send(from, book.answer(sequence, knownPeers.near(key)));
     }
   }
 

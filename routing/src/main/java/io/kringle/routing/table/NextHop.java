@@ -101,9 +101,7 @@ public final class NextHop {
   /** Handles the rare case of an empty cell. */
   private Optional<Peer> anyCloser(Id key, List<Id> avoided) {
     int shared = Digits.shared(ring.self().id(), key);
-    return Stream.concat(
-            leaves.peers().stream(),
-            table.entriesFrom(shared).stream().map(RoutingTable.Entry::peer))
+    return Stream.concat(leaves.peers().stream(), table.peersFrom(shared).stream())
         .filter(peer -> Digits.shared(peer.id(), key) >= shared && isUsable(peer, avoided))
         .reduce((best, peer) -> key.isCloserTo(peer.id(), best.id()) ? peer : best)
         .filter(peer -> key.isCloserTo(peer.id(), ring.self().id()));

@@ -1,15 +1,11 @@
 package io.kringle.routing.table;
 
 import io.kringle.common.Deadline;
-import io.kringle.common.Deadlines;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.Ping;
 import io.kringle.routing.messages.RoutingMessage.RowRequest;
-import io.kringle.routing.messages.SequenceGenerator;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,10 +28,7 @@ public final class Pings {
   private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();
   private static final int TRIES = 2;
 
-  private final World world;
-  private final RingView ring;
-  private final Deadlines deadlines;
-  private final SequenceGenerator sequences;
+  private final RoutingContext node;
   private final Outcome outcome;
   private final Map<Long, PendingPing> bySequence = new LinkedHashMap<>();
   private final Set<Target> asked = new LinkedHashSet<>();
@@ -50,16 +43,8 @@ public final class Pings {
     void silent(Peer peer);
   }
 
-  Pings(
-      World world,
-      RingView ring,
-      Deadlines deadlines,
-      SequenceGenerator sequences,
-      Outcome outcome) {
-    this.world = world;
-    this.ring = ring;
-    this.deadlines = deadlines;
-    this.sequences = sequences;
+  Pings(RoutingContext node, Outcome outcome) {
+    this.node = node;
     this.outcome = outcome;
   }
 
@@ -73,12 +58,12 @@ public final class Pings {
   /** Like {@link #ask(Peer)}, and also requests one of the peer's rows. */
   void askForRow(Peer peer, int row) {
     Target request = new Target(peer, row);
-    boolean isSelf = peer.id().equals(ring.self().id());
+    boolean isSelf = peer.id().equals(node.ring.self().id());
 
     boolean isPossible =
-        ring.isBetweenMembers(peer)
+        node.ring.isBetweenMembers(peer)
             && !isSelf
-            && !ring.isFailed(peer.id())
+            && !node.ring.isFailed(peer.id())
             && asked.size() < MAX_PINGS;
     if (isPossible && !asked.contains(request)) {
       ask(request, 1);
@@ -86,11 +71,11 @@ public final class Pings {
   }
 
   private void ask(Target request, int attempt) {
-    PendingPing ping = new PendingPing(sequences.next(), request, world.now(), attempt);
-    if (world.send(request.peer, message(ping))) {
+    PendingPing ping = new PendingPing(node.sequences.next(), request, node.world.now(), attempt);
+    if (node.world.send(request.peer, message(ping))) {
       bySequence.put(ping.sequence, ping);
       asked.add(request);
-      deadlines.set(ping, TIMEOUT);
+      node.deadlines.set(ping, TIMEOUT);
     }
   }
 
@@ -104,8 +89,8 @@ public final class Pings {
     PendingPing ping = bySequence.get(sequence);
     if (ping != null && ping.request.peer.id().equals(from.id())) {
       end(ping);
-      deadlines.cancel(ping);
-      outcome.answered(from, world.now() - ping.at);
+      node.deadlines.cancel(ping);
+      outcome.answered(from, node.world.now() - ping.at);
     }
   }
 

@@ -7,7 +7,6 @@ import io.kringle.ring.SubnetCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,7 +147,7 @@ public final class RoutingTable {
 
   List<Entry> row(int row) {
     List<Entry> entries = new ArrayList<>();
-    for (int column = 0; column < Digits.BASE; column++) {
+    for (int column = 0; rows[row] != null && column < Digits.BASE; column++) {
       Entry entry = entry(row, column);
       if (entry != null) {
         entries.add(entry);
@@ -157,25 +156,18 @@ public final class RoutingTable {
     return entries;
   }
 
-  /** Visits every entry that shares at least {@code from} digits with this node. */
-  public void forEachFrom(int from, Consumer<Entry> action) {
-    for (int row = from; row < rows.length; row++) {
-      @Nullable Entry[] cells = rows[row];
-      if (cells != null) {
-        for (Entry entry : cells) {
-          if (entry != null) {
-            action.accept(entry);
-          }
-        }
-      }
-    }
-  }
-
-  /** Returns a copy of the entries that {@link #forEachFrom} visits. */
+  /** Returns the entries that share at least {@code from} digits with this node. */
   List<Entry> entriesFrom(int from) {
     List<Entry> entries = new ArrayList<>();
-    forEachFrom(from, entries::add);
+    for (int row = from; row < rows.length; row++) {
+      entries.addAll(row(row));
+    }
     return entries;
+  }
+
+  /** Returns the peers that share at least {@code from} digits with this node. */
+  public List<Peer> peersFrom(int from) {
+    return entriesFrom(from).stream().map(Entry::peer).toList();
   }
 
   public boolean contains(Peer peer) {

@@ -4,8 +4,6 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.RowReply;
 import io.kringle.routing.messages.RoutingMessage.RowRequest;
 import io.kringle.routing.messages.RoutingMessage.Sighting;
@@ -36,17 +34,11 @@ final class RowExchange {
   /** A row, and the largest leaf set. */
   private static final int MAX_ROW = Digits.BASE + 64;
 
-  private final World world;
-  private final RingView ring;
-  private final RoutingTable table;
-  private final RoundTrips trips;
+  private final RoutingContext node;
   private final BoundedMap<Id, Long> dead = new BoundedMap<>(MAX_DEAD);
 
-  RowExchange(World world, RingView ring, RoutingTable table, RoundTrips trips) {
-    this.world = world;
-    this.ring = ring;
-    this.table = table;
-    this.trips = trips;
+  RowExchange(RoutingContext node) {
+    this.node = node;
   }
 
   /** A peer that may be nearer than the entry in its cell, and should be measured first. */
@@ -59,11 +51,11 @@ final class RowExchange {
       return Optional.empty();
     }
     Map<Peer, Sighting> sightings = new LinkedHashMap<>();
-    for (RoutingTable.Entry entry : table.row(row)) {
-      sightings.put(entry.peer(), sighting(entry.peer(), world.now() - entry.heardAt()));
+    for (RoutingTable.Entry entry : node.table.row(row)) {
+      sightings.put(entry.peer(), sighting(entry.peer(), node.world.now() - entry.heardAt()));
     }
-    for (Peer leaf : ring.leafSet().peers()) {
-      if (row > 0 && Digits.shared(ring.self().id(), leaf.id()) >= row) {
+    for (Peer leaf : node.ring.leafSet().peers()) {
+      if (row > 0 && Digits.shared(node.ring.self().id(), leaf.id()) >= row) {
         sightings.put(leaf, sighting(leaf, LEAF_AGE.toNanos()));
       }
     }
@@ -72,14 +64,14 @@ final class RowExchange {
   }
 
   private Sighting sighting(Peer peer, long age) {
-    long roundTrip = trips.to(peer.id()).orElse(0);
+    long roundTrip = node.trips.to(peer.id()).orElse(0);
     long ageMillis = Math.min(Ranges.MAX_MILLIS, Math.max(0, age) / 1_000_000);
     return new Sighting(peer, ageMillis, roundTrip / 1_000);
   }
 
   /** Records a death; older reports of the peer are ignored. */
   void died(Peer peer) {
-    dead.putNewest(peer.id(), world.now());
+    dead.putNewest(peer.id(), node.world.now());
   }
 
   /**
@@ -92,7 +84,7 @@ final class RowExchange {
     List<Candidate> promising = new ArrayList<>();
     int max = Math.min(MAX_ROW, row.sightings().size());
     for (Sighting sighting : row.sightings().subList(0, max)) {
-      long heardAt = world.now() - sighting.ageMillis() * 1_000_000;
+      long heardAt = node.world.now() - sighting.ageMillis() * 1_000_000;
       if (isCredible(sighting.peer(), heardAt)) {
         consider(sender, sighting, heardAt, silence).ifPresent(promising::add);
       }
@@ -104,31 +96,34 @@ final class RowExchange {
   private boolean isCredible(Peer peer, long heardAt) {
     Long died = dead.get(peer.id());
     return (died == null || heardAt - died > 0)
-        && !ring.isFailed(peer.id())
-        && !peer.id().equals(ring.self().id());
+        && !node.ring.isFailed(peer.id())
+        && !peer.id().equals(node.ring.self().id());
   }
 
   private Optional<Candidate> consider(
       Peer sender, Sighting sighting, long heardAt, Duration silence) {
     Peer peer = sighting.peer();
-    Optional<RoutingTable.Entry> rival = table.rival(peer.id());
+    Optional<RoutingTable.Entry> rival = node.table.rival(peer.id());
     boolean known = rival.isPresent() && rival.get().peer().equals(peer);
-    if (known || world.now() - heardAt > silence.toNanos()) {
-      rival.filter(entry -> known).ifPresent(entry -> table.offer(peer, world.now(), heardAt));
+    if (known || node.world.now() - heardAt > silence.toNanos()) {
+      rival
+          .filter(entry -> known)
+          .ifPresent(entry -> node.table.offer(peer, node.world.now(), heardAt));
       return Optional.empty();
     }
-    if (trips.isMeasured(peer.id())) {
-      table.offer(peer, world.now(), heardAt);
+    if (node.trips.isMeasured(peer.id())) {
+      node.table.offer(peer, node.world.now(), heardAt);
       return Optional.empty();
     }
-    OptionalLong here = trips.to(sender.id());
+    OptionalLong here = node.trips.to(sender.id());
     long there = Math.max(0, sighting.roundTripMicros()) * 1_000;
     if (here.isPresent() && there > 0) {
-      trips.estimate(peer.id(), here.getAsLong() + there);
+      node.trips.estimate(peer.id(), here.getAsLong() + there);
     }
-    table.offer(peer, world.now(), heardAt);
+    node.table.offer(peer, node.world.now(), heardAt);
     long atLeast = here.isPresent() && there > 0 ? Math.abs(here.getAsLong() - there) : 0;
-    long held = rival.map(entry -> trips.to(entry.peer().id()).orElse(0)).orElse(Long.MAX_VALUE);
+    long held =
+        rival.map(entry -> node.trips.to(entry.peer().id()).orElse(0)).orElse(Long.MAX_VALUE);
     return atLeast < held ? Optional.of(new Candidate(peer, atLeast)) : Optional.empty();
   }
 }

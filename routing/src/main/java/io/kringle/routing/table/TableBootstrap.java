@@ -1,8 +1,6 @@
 package io.kringle.routing.table;
 
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,43 +16,31 @@ final class TableBootstrap {
   /** Long enough for a row and the pings that follow. */
   private static final Duration BETWEEN_SEARCHES = Duration.ofSeconds(2);
 
-  private final World world;
-  private final RingView ring;
-  private final RoutingTable table;
-  private final RoundTrips trips;
+  private final RoutingContext node;
   private final Pings pings;
   private final Runnable whenDone;
   private int searches;
   private boolean done;
 
-  TableBootstrap(
-      World world,
-      RingView ring,
-      RoutingTable table,
-      RoundTrips trips,
-      Pings pings,
-      Runnable whenDone) {
-    this.world = world;
-    this.ring = ring;
-    this.table = table;
-    this.trips = trips;
+  TableBootstrap(RoutingContext node, Pings pings, Runnable whenDone) {
+    this.node = node;
     this.pings = pings;
     this.whenDone = whenDone;
   }
 
   void start() {
-    Peer successor = ring.leafSet().successor();
-    Peer predecessor = ring.leafSet().predecessor();
+    Peer successor = node.ring.leafSet().successor();
+    Peer predecessor = node.ring.leafSet().predecessor();
     askForCommonRows(successor, 0);
     if (!predecessor.equals(successor)) {
       askForCommonRows(predecessor, 1);
     }
-    world.after(BETWEEN_SEARCHES, () -> search(Optional.empty()));
+    node.world.after(BETWEEN_SEARCHES, () -> search(Optional.empty()));
   }
 
   /** Requests the shared rows, deepest first. */
   private void askForCommonRows(Peer neighbour, int from) {
-    int shared = Digits.shared(ring.self().id(), neighbour.id());
+    int shared = Digits.shared(node.ring.self().id(), neighbour.id());
     for (int row = Math.min(shared, Digits.COUNT - 1); row >= from; row--) {
       pings.askForRow(neighbour, row);
     }
@@ -74,14 +60,13 @@ final class TableBootstrap {
     }
     searches++;
     pings.askForRow(nearest.get(), 0);
-    world.after(BETWEEN_SEARCHES, () -> search(nearest));
+    node.world.after(BETWEEN_SEARCHES, () -> search(nearest));
   }
 
   /** Returns the nearest measured entry. */
   private Optional<Peer> nearest() {
-    return table.entriesFrom(0).stream()
-        .map(RoutingTable.Entry::peer)
-        .filter(peer -> trips.isMeasured(peer.id()))
-        .reduce((best, peer) -> trips.isNearer(peer.id(), best.id()) ? peer : best);
+    return node.table.peersFrom(0).stream()
+        .filter(peer -> node.trips.isMeasured(peer.id()))
+        .reduce((best, peer) -> node.trips.isNearer(peer.id(), best.id()) ? peer : best);
   }
 }

@@ -1,18 +1,14 @@
 package io.kringle.routing.table;
 
 import io.kringle.common.BackOff;
-import io.kringle.common.Deadlines;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.RowReply;
 import io.kringle.routing.messages.RoutingMessage.RowRequest;
-import io.kringle.routing.messages.SequenceGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,10 +51,7 @@ public final class TableMaintenance implements RingListener {
   /** That request goes to one of this many nearest peers. */
   private static final int NEAR = 8;
 
-  private final World world;
-  private final RingView ring;
-  private final RoutingTable table;
-  private final RoundTrips trips;
+  private final RoutingContext node;
   private final Pings pings;
   private final TableBootstrap bootstrap;
   private final RowExchange rowExchange;
@@ -71,30 +64,19 @@ public final class TableMaintenance implements RingListener {
 
   private int ticks;
 
-  public TableMaintenance(
-      World world,
-      RingView ring,
-      RoutingTable table,
-      RoundTrips trips,
-      Deadlines deadlines,
-      SequenceGenerator sequences,
-      Duration longestSilence) {
-    this.world = world;
-    this.ring = ring;
-    this.table = table;
-    this.trips = trips;
+  public TableMaintenance(RoutingContext node, Duration longestSilence) {
+    this.node = node;
     this.longestSilence = longestSilence;
-    failureRate = new FailureRate(world);
-    rowExchange = new RowExchange(world, ring, table, trips);
-    backpointers = new Backpointers(world, ring);
-    pings = new Pings(world, ring, deadlines, sequences, new Verdict());
-    bootstrap =
-        new TableBootstrap(world, ring, table, trips, pings, () -> notifyEntries(Duration.ZERO));
+    failureRate = new FailureRate(node.world);
+    rowExchange = new RowExchange(node);
+    backpointers = new Backpointers(node.world, node.ring);
+    pings = new Pings(node, new Verdict());
+    bootstrap = new TableBootstrap(node, pings, () -> notifyEntries(Duration.ZERO));
   }
 
   @Override
   public void joined() {
-    ring.leafSet().peers().forEach(this::heard);
+    node.ring.leafSet().peers().forEach(this::heard);
     bootstrap.start();
     backpointers.joined();
     watchLater();
@@ -124,29 +106,29 @@ public final class TableMaintenance implements RingListener {
   }
 
   public void heard(Peer peer) {
-    table.offer(peer, world.now(), world.now());
+    node.table.offer(peer, node.world.now(), node.world.now());
   }
 
   /** Pings a peer that another node has heard from, if its cell is empty. */
   public void heardOf(Peer peer) {
-    if (table.isCellEmpty(peer.id())) {
+    if (node.table.isCellEmpty(peer.id())) {
       pings.ask(peer);
     }
   }
 
   public void drop(Peer peer) {
-    if (table.contains(peer)) {
-      thinned.add(Digits.shared(ring.self().id(), peer.id()));
+    if (node.table.contains(peer)) {
+      thinned.add(Digits.shared(node.ring.self().id(), peer.id()));
     }
     backpointers.dropped(peer);
-    table.remove(peer.id());
-    trips.forget(peer.id());
+    node.table.remove(peer.id());
+    node.trips.forget(peer.id());
   }
 
   /** Removes a peer that has timed out, until it answers a ping. */
   public void doubt(Peer peer) {
-    trips.late(peer.id());
-    table.remove(peer.id());
+    node.trips.late(peer.id());
+    node.table.remove(peer.id());
     pings.ask(peer);
   }
 
@@ -157,7 +139,7 @@ public final class TableMaintenance implements RingListener {
   /** Handles a message about the table; returns false for any other message. */
   public boolean received(Peer from, RoutingMessage message) {
     if (message instanceof RowRequest request) {
-      rowExchange.replyTo(from, request).ifPresent(reply -> world.send(from, reply));
+      rowExchange.replyTo(from, request).ifPresent(reply -> node.world.send(from, reply));
     } else if (message instanceof RowReply reply) {
       sighted(from, reply);
     } else if (message instanceof EntryAdded taken) {
@@ -174,14 +156,14 @@ public final class TableMaintenance implements RingListener {
 
   private void onEntryAdded(Peer from, EntryAdded taken) {
     backpointers.heldBy(from);
-    if (taken.roundTripMicros() > 0 && !trips.isMeasured(from.id())) {
-      trips.estimate(from.id(), taken.roundTripMicros() * 1_000);
+    if (taken.roundTripMicros() > 0 && !node.trips.isMeasured(from.id())) {
+      node.trips.estimate(from.id(), taken.roundTripMicros() * 1_000);
     }
     heard(from);
   }
 
   private void gone(Peer from, Gone gone) {
-    if (!gone.peer().equals(ring.self())) {
+    if (!gone.peer().equals(node.ring.self())) {
       lost(gone.peer());
       heard(from);
     }
@@ -197,14 +179,14 @@ public final class TableMaintenance implements RingListener {
 
   /** Returns how long an entry may be silent before it is pinged. */
   private Duration silence() {
-    int known = table.size() + ring.leafSet().peers().size();
+    int known = node.table.size() + node.ring.leafSet().peers().size();
     long wanted = (long) (2 * UNNOTICED * failureRate.meanLifetimeNanos(known));
     long max = Math.min(longestSilence.toNanos(), wanted);
     return Duration.ofNanos(Math.max(MIN_SILENCE.toNanos(), max));
   }
 
   private void watchLater() {
-    world.after(BackOff.jitter(TICK, world.random()), this::watch);
+    node.world.after(BackOff.jitter(TICK, node.world.random()), this::watch);
   }
 
   private void watch() {
@@ -219,8 +201,8 @@ public final class TableMaintenance implements RingListener {
   }
 
   private void askSilent() {
-    long before = world.now() - silence().toNanos();
-    table.entriesFrom(0).stream()
+    long before = node.world.now() - silence().toNanos();
+    node.table.entriesFrom(0).stream()
         .filter(entry -> entry.heardAt() - before < 0)
         .sorted(Comparator.comparingLong(RoutingTable.Entry::heardAt))
         .limit(MAX_PINGS_PER_TICK)
@@ -228,7 +210,7 @@ public final class TableMaintenance implements RingListener {
   }
 
   private void askForRow(Peer peer) {
-    pings.askForRow(peer, Digits.shared(ring.self().id(), peer.id()));
+    pings.askForRow(peer, Digits.shared(node.ring.self().id(), peer.id()));
   }
 
   /**
@@ -236,10 +218,10 @@ public final class TableMaintenance implements RingListener {
    * node in turn, so older nodes learn of nearer newcomers.
    */
   private void notifyEntries(Duration steady) {
-    long before = world.now() - steady.toNanos();
-    for (RoutingTable.Entry entry : table.entriesFrom(0)) {
-      if (entry.since() - before <= 0 && !ring.leafSet().contains(entry.peer().id())) {
-        backpointers.notifyEntry(entry.peer(), trips.to(entry.peer().id()).orElse(0));
+    long before = node.world.now() - steady.toNanos();
+    for (RoutingTable.Entry entry : node.table.entriesFrom(0)) {
+      if (entry.since() - before <= 0 && !node.ring.leafSet().contains(entry.peer().id())) {
+        backpointers.notifyEntry(entry.peer(), node.trips.to(entry.peer().id()).orElse(0));
       }
     }
   }
@@ -249,12 +231,11 @@ public final class TableMaintenance implements RingListener {
     if (!thinned.isEmpty()) {
       int row = thinned.iterator().next();
       thinned.remove(row);
-      List<Peer> near = new ArrayList<>();
-      table.forEachFrom(row, entry -> near.add(entry.peer()));
-      near.removeIf(peer -> !trips.isMeasured(peer.id()));
-      near.sort(Comparator.comparingLong(peer -> trips.to(peer.id()).orElse(Long.MAX_VALUE)));
+      List<Peer> near = new ArrayList<>(node.table.peersFrom(row));
+      near.removeIf(peer -> !node.trips.isMeasured(peer.id()));
+      near.sort(Comparator.comparingLong(peer -> node.trips.to(peer.id()).orElse(Long.MAX_VALUE)));
       if (!near.isEmpty()) {
-        int any = world.random().nextInt(Math.min(NEAR, near.size()));
+        int any = node.world.random().nextInt(Math.min(NEAR, near.size()));
         pings.askForRow(near.get(any), row);
       }
     }
@@ -263,13 +244,13 @@ public final class TableMaintenance implements RingListener {
   private final class Verdict implements Pings.Outcome {
     @Override
     public void answered(Peer peer, long nanos) {
-      trips.sample(peer.id(), nanos);
-      table.offer(peer, world.now(), world.now());
+      node.trips.sample(peer.id(), nanos);
+      node.table.offer(peer, node.world.now(), node.world.now());
     }
 
     @Override
     public void silent(Peer peer) {
-      if (table.contains(peer)) {
+      if (node.table.contains(peer)) {
         failureRate.died();
         lost(peer);
       }
