@@ -23,6 +23,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,19 +50,18 @@ final class Connection extends ByteToMessageDecoder {
   private final TransportContext context;
 
   private final Optional<Endpoint> dialled;
-  private final HandshakeHandler handshake;
   private final long begun = System.nanoTime();
-  private final ConnectionActivity activity = new ConnectionActivity(begun);
+  final HandshakeHandler handshake;
+  final ConnectionActivity activity = new ConnectionActivity(begun);
 
-  private final PathMonitor path = new PathMonitor();
+  final PathMonitor path = new PathMonitor();
 
   private ConnectionListener listener;
   private Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Hello remote;
   private @Nullable Peer peer;
-  private int dial;
-  private int answererDials;
+  private @Nullable DialOrder order;
   private boolean reported;
   private ConnectionEnd end = new ConnectionEnd.Broken("connection closed by the other side");
   private boolean closedGracefully;
@@ -77,7 +77,6 @@ final class Connection extends ByteToMessageDecoder {
     this.listener = listener;
     this.dialled = dialled;
     this.handshake = new HandshakeHandler(context, this, wanted, dial);
-    this.dial = dial;
   }
 
   static Connection accepted(TransportContext context, ConnectionListener listener) {
@@ -126,7 +125,7 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Whether this node needs relays, but its hello named no ring, so the peer would refuse it. */
   boolean hidesRing() {
-    return !context.self().endpoint().isDialable() && !handshake().hasNamedRing();
+    return !context.self().endpoint().isDialable() && !handshake.hasNamedRing();
   }
 
   /** Whether both sides have sent a {@link GoAway}, so that no message was lost. */
@@ -136,10 +135,7 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Returns the remote node; only after the handshake. */
   Peer peer() {
-    if (peer == null) {
-      peer = hello().peer();
-    }
-    return peer;
+    return Objects.requireNonNull(peer, "the peer's handshake has not arrived yet");
   }
 
   /** The address of the dialling node; empty if that is this node, is hidden, or is gone. */
@@ -159,44 +155,22 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   Hello hello() {
-    if (remote == null) {
-      throw new IllegalStateException("the peer's handshake has not arrived yet");
-    }
-    return remote;
+    return Objects.requireNonNull(remote, "the peer's handshake has not arrived yet");
   }
 
   Channel channel() {
-    if (channel == null) {
-      throw new IllegalStateException("not connected yet");
-    }
-    return channel;
+    return Objects.requireNonNull(channel, "not connected yet");
   }
 
   boolean isHandshakeComplete() {
     return remote != null;
   }
 
-  ConnectionActivity activity() {
-    return activity;
-  }
-
-  /**
-   * Whether to keep this connection rather than {@code other} between the same two nodes. Both
-   * nodes decide alike. A relayed one loses. Of two connections dialled by the same node, the newer
-   * wins. Of two that crossed, the one dialled by the lower id wins, unless the other node dialled
-   * after accepting it, and so must have lost it.
-   */
+  /** Whether to keep this open connection rather than {@code other}. A relayed one loses. */
   boolean isPreferredTo(Connection other) {
-    if (path.isRelayed() != other.path.isRelayed()) {
-      return !path.isRelayed();
-    } else if (isDialledByLower() == other.isDialledByLower()) {
-      return dial - other.dial > 0;
-    }
-    return isDialledByLower() ? !other.wasBegunAfter(this) : wasBegunAfter(other);
-  }
-
-  private boolean wasBegunAfter(Connection accepted) {
-    return dial - accepted.answererDials > 0;
+    return path.isRelayed() == other.path.isRelayed()
+        ? Objects.requireNonNull(order).beats(Objects.requireNonNull(other.order))
+        : !path.isRelayed();
   }
 
   /** Returns true on the first call only, so that a loss is reported once. */
@@ -204,10 +178,6 @@ final class Connection extends ByteToMessageDecoder {
     boolean first = !reported;
     reported = true;
     return first;
-  }
-
-  private boolean isDialledByLower() {
-    return isDialled() == context.self().id().compareTo(hello().id()) < 0;
   }
 
   ConnectionListener listener() {
@@ -218,17 +188,9 @@ final class Connection extends ByteToMessageDecoder {
     listener = listener.divertToSide(this);
   }
 
-  PathMonitor path() {
-    return path;
-  }
-
   /** Whether {@link SecureMessage}s may use this connection. */
   boolean isSecure() {
     return handshake.hasProved(hello().id());
-  }
-
-  HandshakeHandler handshake() {
-    return handshake;
   }
 
   @Override
@@ -263,17 +225,12 @@ final class Connection extends ByteToMessageDecoder {
     return phase == Phase.VERIFYING && channel().isActive();
   }
 
-  /**
-   * Completes the handshake. Frames may have arrived during the verification.
-   *
-   * @param dialling this connection's number among the dials of the node that dialled it
-   * @param answering the number of connections that the other node had dialled before it answered
-   */
-  void open(Hello hello, int dialling, int answering) {
+  /** Completes the handshake. Frames may have arrived during the verification. */
+  void open(Hello hello, DialOrder dialOrder) {
     boolean wasVerifying = phase == Phase.VERIFYING;
     remote = hello;
-    dial = dialling;
-    answererDials = answering;
+    peer = hello.peer();
+    order = dialOrder;
     phase = handshake.side().isPresent() ? Phase.HANDED_OVER : Phase.OPEN;
     activity.opened();
     if (isOpen()
@@ -384,7 +341,7 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.OPEN) {
       phase = Phase.RETIRING;
       retiredAt = System.nanoTime();
-      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
+      sendGoAway();
     }
   }
 
@@ -402,13 +359,14 @@ final class Connection extends ByteToMessageDecoder {
       fail("closed gracefully");
     }
     if (isFirst && path.isWatched()) {
-      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
+      sendGoAway();
     }
   }
 
-  private ByteBuf goAwayFrame() {
+  private void sendGoAway() {
     byte[] goAway = context.codec().encode(new GoAway());
-    return Unpooled.buffer().writeInt(goAway.length).writeBytes(goAway);
+    ByteBuf frame = Unpooled.buffer().writeInt(goAway.length).writeBytes(goAway);
+    channel().writeAndFlush(frame, channel().voidPromise());
   }
 
   void fail(String cause) {

@@ -10,12 +10,15 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Limits the number of connections. Leaves and members of common arcs are <em>pinned</em>: a
@@ -35,30 +38,34 @@ final class ConnectionQuota {
 
   private final TcpConfig config;
   private final Collection<Connection> connections;
-  private final Closing closing;
+  private final Predicate<Connection> isIdle;
+  private final Consumer<Connection> retire;
   private final KeyedRateLimiter<ClientNetwork> handshakeRate =
       new KeyedRateLimiter<>(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST);
-  private Map<Id, Peer> pinned = new LinkedHashMap<>();
+  private final Map<Id, Peer> pinned = new LinkedHashMap<>();
+  private Supplier<? extends Collection<Peer>> toPin = List::of;
 
-  /** Closes connections on behalf of the quota. */
-  interface Closing {
-    /** Whether nothing is queued for the connection. */
-    boolean isIdle(Connection connection);
-
-    /** Closes the connection gracefully. */
-    void retire(Connection connection);
-  }
-
-  ConnectionQuota(TcpConfig config, Collection<Connection> connections, Closing closing) {
+  /** {@code isIdle} tells whether nothing is queued, and {@code retire} closes gracefully. */
+  ConnectionQuota(
+      TcpConfig config,
+      Collection<Connection> connections,
+      Predicate<Connection> isIdle,
+      Consumer<Connection> retire) {
     this.config = config;
     this.connections = connections;
-    this.closing = closing;
+    this.isIdle = isIdle;
+    this.retire = retire;
   }
 
-  void pin(Collection<Peer> peers) {
-    Map<Id, Peer> next = new LinkedHashMap<>();
-    peers.forEach(peer -> next.put(peer.id(), peer));
-    pinned = next;
+  /** Reserves connections for these peers. The supplier is polled at each tick. */
+  void pin(Supplier<? extends Collection<Peer>> peers) {
+    toPin = peers;
+    updatePinned();
+  }
+
+  void updatePinned() {
+    pinned.clear();
+    toPin.get().forEach(peer -> pinned.put(peer.id(), peer));
   }
 
   boolean isUnpinned(Id id) {
@@ -84,15 +91,12 @@ final class ConnectionQuota {
             .collect(groupingBy(Connection::remote, LinkedHashMap::new, toList()));
     int all = greeting.values().stream().mapToInt(List::size).sum();
     if (all >= config.limits().maxHandshakes()) {
-      greeting.values().stream()
-          .max(Comparator.comparing(List::size))
-          .ifPresent(
-              max ->
-                  max.get(0)
-                      .handshake()
-                      .refuse(
-                          "connection closed to make room: too many handshakes are pending, and"
-                              + " this one was the oldest"));
+      List<Connection> most = Collections.max(greeting.values(), Comparator.comparing(List::size));
+      most.get(0)
+          .handshake
+          .refuse(
+              "connection closed to make room: too many handshakes are pending, and this one was"
+                  + " the oldest");
     }
   }
 
@@ -187,14 +191,14 @@ final class ConnectionQuota {
     for (Connection connection : connections) {
       if (connection.isOpen()
           && which.test(connection)
-          && closing.isIdle(connection)
-          && connection.activity().lastUse() - before < 0) {
-        before = connection.activity().lastUse();
+          && isIdle.test(connection)
+          && connection.activity.lastUse() - before < 0) {
+        before = connection.activity.lastUse();
         idlest = connection;
       }
     }
     if (idlest != null) {
-      closing.retire(idlest);
+      retire.accept(idlest);
     }
     return idlest != null;
   }
@@ -203,7 +207,7 @@ final class ConnectionQuota {
   private boolean closeAny() {
     for (Connection connection : connections) {
       if (unpinned().test(connection)) {
-        closing.retire(connection);
+        retire.accept(connection);
         return true;
       }
     }

@@ -59,7 +59,7 @@ final class DialBacks {
 
     private void complete(Connection newcomer) {
       if (verdict.isPresent()) {
-        newcomer.handshake().refuseUnreachable(verdict.get());
+        newcomer.handshake.refuseUnreachable(verdict.get());
       } else {
         reached.accept(newcomer, hello);
       }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -26,30 +28,26 @@ final class DuplicateIdResolver {
   private static final int MAX_MOVED = 1_024;
 
   private final TransportContext context;
-  private final Prober prober;
+  private final Function<Id, Optional<Peer>> firstKnown;
+  private final Consumer<Endpoint> probe;
   private final List<Check> open = new ArrayList<>();
 
   /** The new addresses of moved nodes. Other nodes may still report the old ones. */
   private final BoundedMap<Id, Endpoint> moved = new BoundedMap<>(MAX_MOVED);
 
-  /** Finds and probes the process that was known first. */
-  interface Prober {
-    Optional<Peer> known(Id id);
-
-    /** Probes an endpoint; the outcome goes to {@link #onAlive} or {@link #onUnreachable}. */
-    void ask(Endpoint at);
-  }
-
   private record Check(Connection newcomer, Hello hello, Peer first, Future<?> timeout) {}
 
-  DuplicateIdResolver(TransportContext context, Prober prober) {
+  /** The outcome of a {@code probe} goes to {@link #onAlive} or {@link #onUnreachable}. */
+  DuplicateIdResolver(
+      TransportContext context, Function<Id, Optional<Peer>> firstKnown, Consumer<Endpoint> probe) {
     this.context = context;
-    this.prober = prober;
+    this.firstKnown = firstKnown;
+    this.probe = probe;
   }
 
   /** Starts a check if one is needed; returns whether the newcomer must wait for it. */
   boolean begin(Connection newcomer, Hello hello) {
-    Optional<Peer> known = prober.known(hello.id()).filter(peer -> conflicts(peer, hello));
+    Optional<Peer> known = firstKnown.apply(hello.id()).filter(peer -> conflicts(peer, hello));
     if (known.isEmpty()) {
       return false;
     }
@@ -58,7 +56,7 @@ final class DuplicateIdResolver {
     Runnable giveUp = () -> onUnreachable(first.endpoint());
     Future<?> timeout = context.loop().schedule(giveUp, timeoutMillis, TimeUnit.MILLISECONDS);
     open.add(new Check(newcomer, hello, first, timeout));
-    prober.ask(first.endpoint());
+    probe.accept(first.endpoint());
     return true;
   }
 
@@ -70,30 +68,27 @@ final class DuplicateIdResolver {
   }
 
   void onAlive(Peer peer) {
-    for (Check duplicateCheck : take(each -> each.first().equals(peer))) {
-      duplicateCheck
-          .newcomer()
-          .handshake()
-          .refuseDuplicate(duplicateCheck.hello(), peer.endpoint());
+    for (Check check : take(each -> each.first().equals(peer))) {
+      check.newcomer().handshake.refuseDuplicate(check.hello(), peer.endpoint());
     }
   }
 
   void onUnreachable(Endpoint endpoint) {
-    for (Check duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
-      Hello hello = duplicateCheck.hello();
+    for (Check check : take(each -> each.first().endpoint().equals(endpoint))) {
+      Hello hello = check.hello();
       moved.putNewest(hello.id(), hello.advertised());
-      duplicateCheck.newcomer().handshake().admit(hello);
+      check.newcomer().handshake.admit(hello);
     }
   }
 
   private List<Check> take(Predicate<Check> which) {
     List<Check> taken = open.stream().filter(which).toList();
     open.removeAll(taken);
-    taken.forEach(duplicateCheck -> duplicateCheck.timeout().cancel(false));
+    taken.forEach(check -> check.timeout().cancel(false));
     return taken;
   }
 
   void closed(Connection newcomer) {
-    take(duplicateCheck -> duplicateCheck.newcomer() == newcomer);
+    take(check -> check.newcomer() == newcomer);
   }
 }

@@ -194,16 +194,17 @@ final class HandshakeHandler {
   private void open(Hello hello) {
     // Any other dial has passed the quota before it began.
     boolean isUncounted = !connection.isDialled() || (isTraversal() && side.isEmpty());
+    boolean isLower = context.self().id().compareTo(hello.id()) < 0;
     Optional<String> full =
         isUncounted ? connection.listener().refusal(connection, hello.peer()) : Optional.empty();
     if (full.isPresent()) {
       refuse(full.get());
     } else if (connection.isDialled()) {
-      connection.open(hello, dial, hello.dial());
+      connection.open(hello, new DialOrder(isLower, dial, hello.dial()));
     } else {
       int dials = connection.listener().dials();
       greet(context.answer(dials));
-      connection.open(hello, hello.dial(), dials);
+      connection.open(hello, new DialOrder(!isLower, hello.dial(), dials));
     }
   }
 

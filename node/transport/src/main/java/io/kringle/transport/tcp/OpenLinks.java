@@ -59,9 +59,9 @@ final class OpenLinks implements Links {
     Optional<Endpoint> address =
         advertised.isDialable()
             ? Optional.of(advertised)
-            : Sockets.remote(open.channel()).filter(any -> !open.path().isRelayed());
-    Path path = Path.valueOf(open.path().kind().name());
-    return new Link(open.peer(), path, address.stream().toList(), open.path().roundTrip());
+            : Sockets.remote(open.channel()).filter(any -> !open.path.isRelayed());
+    Path path = Path.valueOf(open.path.kind().name());
+    return new Link(open.peer(), path, address.stream().toList(), open.path.roundTrip());
   }
 
   @Override

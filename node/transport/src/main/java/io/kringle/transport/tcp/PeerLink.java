@@ -62,7 +62,7 @@ final class PeerLink {
 
   /** Whether messages wait behind a large frame, or for a retired connection to drain. */
   boolean isHeldUp() {
-    return !retired.isEmpty() || (current != null && current.activity().isReceiving());
+    return !retired.isEmpty() || (current != null && current.activity.isReceiving());
   }
 
   /** Adds a frame; returns whether the caller must schedule a flush. */

@@ -6,92 +6,42 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
-import io.kringle.transport.identity.Revocation;
-import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages all connections of a transport, and the link to each peer. Confined to the event loop.
+ * Manages the link to each peer: queues its messages, and dials when they need a connection.
+ * Confined to the event loop.
  *
- * <p>Bounds: the configuration limits connections. A link exists while it has a connection or a
- * dial.
+ * <p>Bounds: a link exists while it has a connection or a dial.
  */
-final class PeerLinks implements ConnectionListener {
+final class PeerLinks {
   private final TransportContext context;
-  private final Sockets sockets;
-  private final SideLinks sides;
   private final Map<Id, PeerLink> links = new LinkedHashMap<>();
   private final PendingDials contacts;
-  private final Set<Connection> connections = new LinkedHashSet<>();
-  private final ConnectionQuota quota;
-  private final DuplicateIdResolver duplicates;
-  private final DialBacks dialBacks;
-  private final RevocationGossip revocations;
-  private final ControlMessages control;
-  private @Nullable PathFinder paths;
-  private final RefusalCache refusals = new RefusalCache();
-  private Supplier<? extends Collection<Peer>> pinned = List::of;
+  final Connections connections;
+  final RevocationGossip revocations;
+  private ConnectionListener.@Nullable PathFinder paths;
   private final List<PeerLink> dirty = new ArrayList<>();
-  private int dials;
   private boolean closed;
-  private Runnable whenEmpty = () -> {};
 
   PeerLinks(TransportContext context, Sockets sockets) {
     this.context = context;
-    this.sockets = sockets;
-    this.sides = new SideLinks(context, sockets);
-    this.quota =
-        new ConnectionQuota(
-            context.config(),
-            connections,
-            new ConnectionQuota.Closing() {
-              @Override
-              public boolean isIdle(Connection connection) {
-                PeerLink link = links.get(connection.peer().id());
-                return link != null && link.current() == connection && link.isIdle();
-              }
-
-              @Override
-              public void retire(Connection connection) {
-                PeerLinks.this.retire(connection);
-              }
-            });
-    this.contacts = new PendingDials(context, to -> newDial(to, Optional.empty(), false));
-    this.duplicates = new DuplicateIdResolver(context, new FirstKnown());
-    this.dialBacks = new DialBacks(context, sockets, this::reached);
     this.revocations =
         new RevocationGossip(
             context.authenticator(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
-    this.control = new ControlMessages(context, duplicates, revocations, this::sendOwn);
+    this.connections = new Connections(context, sockets, this);
+    this.contacts = new PendingDials(context, to -> connections.dial(to, Optional.empty(), false));
   }
 
-  private final class FirstKnown implements DuplicateIdResolver.Prober {
-    @Override
-    public Optional<Peer> known(Id id) {
-      return current(id).map(Connection::peer).or(() -> quota.pinned(id));
-    }
-
-    @Override
-    public void ask(Endpoint at) {
-      int length = context.codec().encodeToBuffer(new LivenessProbe());
-      contact(at, context.codec().buffer(), length);
-    }
-  }
-
-  void traverse(PathFinder finder) {
+  void traverse(ConnectionListener.PathFinder finder) {
     paths = finder;
   }
 
@@ -108,16 +58,10 @@ final class PeerLinks implements ConnectionListener {
     return links.keySet().stream().flatMap(peer -> current(peer).stream()).toList();
   }
 
-  /** Reserves connections for these peers. The supplier is polled at each tick. */
-  void pin(Supplier<? extends Collection<Peer>> peers) {
-    pinned = peers;
-    quota.pin(peers.get());
-  }
-
   /** Queues a frame; returns false if the queue is full. */
   boolean send(Peer to, byte[] message, int length, boolean isSecure) {
     PeerLink link = links.computeIfAbsent(to.id(), id -> newLink(to));
-    if (!link.hasCapacity(length, quota.isUnpinned(to.id()))) {
+    if (!link.hasCapacity(length, connections.quota.isUnpinned(to.id()))) {
       if (link.isUnconnected() && link.hasNothingToSend()) {
         links.remove(to.id(), link);
       }
@@ -157,37 +101,17 @@ final class PeerLinks implements ConnectionListener {
     dirty.clear();
   }
 
-  @Override
-  public void received(Peer from, Message message) {
-    control.received(from, message);
-  }
-
   /** Sends a message of the transport itself. */
-  private void sendOwn(Peer peer, Message message) {
+  void sendOwn(Peer peer, Message message) {
     int length = context.codec().encodeToBuffer(message);
     send(peer, context.codec().buffer(), length, false);
-  }
-
-  /** Spreads revocations that this node has learned of locally. */
-  void revoked(List<Revocation> fresh) {
-    revocations.pass(fresh);
-  }
-
-  @Override
-  public boolean beginVerification(Connection connection, Hello hello) {
-    return dialBacks.begin(connection, hello) || duplicates.begin(connection, hello);
-  }
-
-  private void reached(Connection newcomer, Hello hello) {
-    if (!duplicates.begin(newcomer, hello)) {
-      newcomer.handshake().admit(hello);
-    }
   }
 
   private void dial(PeerLink link) {
     Peer peer = link.peer();
     if (paths == null || peer.endpoint().isDialable()) {
-      link.setDialling(newDial(peer.endpoint(), Optional.of(peer.id()), link.needsEncryption()));
+      link.setDialling(
+          connections.dial(peer.endpoint(), Optional.of(peer.id()), link.needsEncryption()));
     } else {
       int search = link.beginSearch();
       paths.search(
@@ -200,107 +124,25 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Dials in a later turn, so that a failure is never reported within the call that caused it. */
-  private Connection newDial(Endpoint to, Optional<Id> wanted, boolean tls) {
-    Connection connection = Connection.dialled(context, this, to, wanted, ++dials);
-    context.loop().execute(() -> begin(connection, to, wanted, tls));
-    return connection;
-  }
-
-  private void begin(Connection connection, Endpoint to, Optional<Id> wanted, boolean tls) {
-    Optional<ConnectionEnd> refused = refusals.recent(to, System.nanoTime());
-    if (refused.isPresent() && !closed) {
-      connections.add(connection);
-      connection.markEnded(refused.get());
-      closed(connection);
-      return;
-    }
-    Optional<String> full = quota.refusal(wanted, Optional.empty());
-    connections.add(connection);
-    if (closed || full.isPresent()) {
-      connection.fail(closed ? "shutting down" : full.get());
-      closed(connection);
-    } else {
-      sockets.open(
-          to,
-          Sockets.From.PREFERRED,
-          channel -> sockets.encryption().dial(channel, to, tls, connection),
-          failure -> {
-            connection.fail(failure.reason());
-            closed(connection);
-          });
-    }
-  }
-
-  /** Whether an address may open another connection. */
-  boolean isWelcome(InetAddress from) {
-    boolean isWelcome = quota.mayBeginHandshake(from);
-    if (!isWelcome) {
-      context.counters().refused("too many connection attempts from one address");
-    }
-    return isWelcome;
-  }
-
   void accept(Channel channel) {
-    Connection connection = Connection.accepted(context, this);
-    sockets.encryption().accept(channel, connection);
+    Connection connection = connections.accept(channel);
     if (paths != null) {
       paths.accepted(channel, connection);
     }
   }
 
-  /** Creates the handler of a channel that leads to {@code peer} by traversal. */
-  Connection adopt(Id peer, boolean isServer) {
-    if (isServer) {
-      return Connection.accepted(context, this);
-    }
-    Endpoint unknown = Endpoint.ofClient(peer);
-    Connection connection = Connection.dialled(context, this, unknown, Optional.of(peer), ++dials);
-    connections.add(connection);
-    return connection;
-  }
-
-  /** Forgets an accepted connection whose channel serves another purpose. */
-  void release(Connection connection) {
-    connections.remove(connection);
-  }
-
-  /** {@inheritDoc} If too many connections are in their handshake, the oldest is refused. */
-  @Override
-  public void accepted(Connection connection) {
-    quota.beginHandshake();
-    connections.add(connection);
-    if (closed) {
-      connection.handshake().refuse("shutting down");
-    }
-  }
-
-  @Override
-  public Optional<String> refusal(Connection connection, Peer peer) {
-    return peer.isClient()
-        ? quota.clientRefusal()
-        : quota.refusal(Optional.of(peer.id()), connection.remote());
-  }
-
-  @Override
-  public ConnectionListener divertToSide(Connection connection) {
-    release(connection);
-    sides.accepted(connection);
-    return sides;
-  }
-
-  SideLinks sides() {
-    return sides;
+  /** Whether a connection is the current one of its link, and nothing is queued for it. */
+  boolean isIdle(Connection connection) {
+    return linkOf(connection).filter(PeerLink::isIdle).isPresent();
   }
 
   /** Closes a connection gracefully. */
   void retire(Connection connection) {
-    PeerLink link = links.get(connection.peer().id());
-    if (link != null && link.current() == connection) {
-      link.retireCurrent();
-    } else {
-      connection.retire();
-    }
+    linkOf(connection).ifPresentOrElse(PeerLink::retireCurrent, connection::retire);
+  }
+
+  private Optional<PeerLink> linkOf(Connection current) {
+    return link(current.peer().id()).filter(link -> link.current() == current);
   }
 
   /**
@@ -313,14 +155,12 @@ final class PeerLinks implements ConnectionListener {
         .forEach(this::retire);
   }
 
-  @Override
-  public void opened(Connection connection) {
+  void opened(Connection connection) {
     Peer peer = connection.peer();
     PeerLink link = links.computeIfAbsent(peer.id(), id -> newLink(peer));
     if (link.dialling() == connection) {
       link.setDialling(null);
     }
-    duplicates.onAlive(peer);
     link.settle(connection).ifPresent(this::report);
     if (paths != null && link.current() == connection) {
       paths.opened(connection);
@@ -335,36 +175,18 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** {@inheritDoc} Sends the queued frames while the peer still reads, then this side's GoAway. */
-  @Override
-  public void goAwayReceived(Connection connection) {
-    link(connection.peer().id())
-        .filter(link -> link.current() == connection)
-        .ifPresent(link -> link.writeTo(connection));
+  /** Sends the queued frames while the peer still reads, then this side's GoAway. */
+  void goAwayReceived(Connection connection) {
+    linkOf(connection).ifPresent(link -> link.writeTo(connection));
     retire(connection);
   }
 
-  @Override
-  public void closed(Connection connection) {
-    if (!connections.remove(connection)) {
-      return;
-    }
-    duplicates.closed(connection);
-    dialBacks.closed(connection);
-    connection
-        .dialledEndpoint()
-        .ifPresent(to -> refusals.note(to, connection.end(), System.nanoTime()));
-    if (connection.end() instanceof ConnectionEnd.Duplicate copy && !closed) {
-      context.inbound().duplicateDetected(copy.reason());
-    }
+  void closed(Connection connection) {
     if (connection.isHandshakeComplete()) {
       lost(connection);
     } else {
       contacts.failed(connection).ifPresent(endpoint -> contactFailed(endpoint, connection.end()));
       linkOfDial(connection).ifPresent(link -> dialFailed(link, connection.end().reason()));
-    }
-    if (connections.isEmpty()) {
-      whenEmpty.run();
     }
   }
 
@@ -393,7 +215,9 @@ final class PeerLinks implements ConnectionListener {
 
   /** A node without an address stays connected to the members through which it is found. */
   private boolean isKept(Peer peer) {
-    return !closed && !context.self().endpoint().isDialable() && !quota.isUnpinned(peer.id());
+    return !closed
+        && !context.self().endpoint().isDialable()
+        && !connections.quota.isUnpinned(peer.id());
   }
 
   private void report(Connection connection) {
@@ -404,7 +228,7 @@ final class PeerLinks implements ConnectionListener {
 
   private void contactFailed(Endpoint endpoint, ConnectionEnd end) {
     if (!closed) {
-      duplicates.onUnreachable(endpoint);
+      connections.duplicates.onUnreachable(endpoint);
       contacts.report(endpoint, end);
     }
   }
@@ -427,9 +251,7 @@ final class PeerLinks implements ConnectionListener {
   /** Checks the timeouts of all connections, and gracefully closes idle and outdated ones. */
   void tick() {
     long now = System.nanoTime();
-    quota.pin(pinned.get());
-    sides.tick();
-    List.copyOf(connections).forEach(connection -> connection.tick(now));
+    connections.tick(now);
     links.values().stream()
         .filter(link -> shouldRetire(link, now))
         .forEach(PeerLink::retireCurrent);
@@ -443,9 +265,9 @@ final class PeerLinks implements ConnectionListener {
     long idle = context.config().timeouts().idle().toNanos();
     return current != null
         && current.isOpen()
-        && (current.handshake().isOutdated()
+        && (current.handshake.isOutdated()
             || (link.isIdle()
-                && now - current.activity().lastUse() > idle
+                && now - current.activity.lastUse() > idle
                 && !isKept(link.peer())
                 && !isClosedByPeer));
   }
@@ -453,28 +275,17 @@ final class PeerLinks implements ConnectionListener {
   /** Watches the paths that may cross a NAT, and measures their round trips. */
   void watchPaths(Duration timeout) {
     long now = System.nanoTime();
-    List.copyOf(connections).forEach(connection -> connection.watchPath(timeout, now));
+    connections.all().forEach(connection -> connection.watchPath(timeout, now));
     for (Connection open : current()) {
-      if (open.path().beginProbe(open.activity().lastUse(), now)) {
+      if (open.path.beginProbe(open.activity.lastUse(), now)) {
         sendOwn(open.peer(), new LivenessProbe());
       }
     }
   }
 
-  @Override
-  public int dials() {
-    return dials;
-  }
-
-  int size() {
-    return connections.size();
-  }
-
   /** Flushes and closes all connections. {@code done} runs when the last one is closed. */
   void close(Runnable done) {
     closed = true;
-    whenEmpty = done;
-    sides.close();
     if (paths != null) {
       paths.close();
     }
@@ -486,15 +297,6 @@ final class PeerLinks implements ConnectionListener {
       link.dropQueue();
     }
     contacts.dropQueues();
-    List.copyOf(connections).forEach(Connection::finish);
-    if (connections.isEmpty()) {
-      done.run();
-    }
-  }
-
-  /** Closes all connections immediately, and drops queued frames. */
-  void abort() {
-    Collection<Connection> left = List.copyOf(connections);
-    left.forEach(connection -> connection.fail("shutting down"));
+    connections.close(done);
   }
 }

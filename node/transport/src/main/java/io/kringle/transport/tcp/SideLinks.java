@@ -83,7 +83,7 @@ final class SideLinks implements ConnectionListener {
     }
     Connection connection =
         Connection.dialled(context, this, to.endpoint(), Optional.of(to.id()), 0);
-    connection.handshake().requestSide(slot.protocol().name());
+    connection.handshake.requestSide(slot.protocol().name());
     greeting.add(connection);
     slots.put(connection, slot);
     if (relay != null && !to.endpoint().isDialable()) {
@@ -106,7 +106,7 @@ final class SideLinks implements ConnectionListener {
   @Override
   public Optional<String> refusal(Connection connection, Peer peer) {
     Id id = peer.id();
-    String name = connection.handshake().side().orElseThrow();
+    String name = connection.handshake.side().orElseThrow();
     SideProtocol protocol = protocols.get(name);
     if (protocol == null) {
       return Optional.of("this node does not serve side connections of '" + name + "'");
@@ -201,7 +201,7 @@ final class SideLinks implements ConnectionListener {
     long now = System.nanoTime();
     List.copyOf(greeting).forEach(connection -> connection.tick(now));
     for (Connection connection : slots.keySet()) {
-      if (connection.handshake().isCertificateInvalid()) {
+      if (connection.handshake.isCertificateInvalid()) {
         connection.channel().close();
       }
     }

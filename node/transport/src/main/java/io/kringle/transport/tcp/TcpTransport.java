@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,11 +67,11 @@ public final class TcpTransport {
   private int toSelf;
   private Duration pathTimeout = NatConfig.DEFAULT.pathTimeout();
 
-  private TcpTransport(TransportContext context, PeerLinks links, Sockets sockets, Channel server) {
+  private TcpTransport(TransportContext context, Sockets sockets, Channel server) {
     this.sockets = sockets;
+    this.links = new PeerLinks(context, sockets);
     this.view = new OpenLinks(context, links);
     this.context = context;
-    this.links = links;
     this.server = server;
     long millis = context.config().timeouts().shortest().toMillis() / 4;
     long tick = PathMonitor.TICK.toNanos();
@@ -115,58 +116,53 @@ public final class TcpTransport {
           "the wire schema must include the transport's own message types (WireMessages)");
     }
     CompletableFuture<TcpTransport> bound = new CompletableFuture<>();
-    loop.execute(() -> listen(loop, config, identity, ring, codec, inbound, bound));
-    return bound;
+    Sockets sockets =
+        new Sockets(loop, config.timeouts(), new Encryption(identity.authenticator(), config));
+    Function<Peer, TransportContext> context =
+        self ->
+            new TransportContext(
+                loop,
+                config,
+                self,
+                identity.authenticator(),
+                new SecureRandom().nextLong(),
+                ring,
+                codec,
+                new TransportContext.ScratchBuffer(),
+                inbound,
+                new TransportCounters(),
+                new SendBudget(config.limits().maxQueuedInAll()),
+                new LogThrottle(WARNING_INTERVAL, log::warn));
+    loop.execute(() -> listen(sockets, config.listen(), identity, context, bound));
+    return bound.copy();
   }
 
   /**
    * No connection is accepted before this turn of the loop ends, so the links are ready in time.
    */
   private static void listen(
-      EventLoop loop,
-      TcpConfig config,
+      Sockets sockets,
+      Endpoint address,
       TcpIdentity identity,
-      RingIdSource ring,
-      KryoCodec codec,
-      Inbound inbound,
+      Function<Peer, TransportContext> contextOf,
       CompletableFuture<TcpTransport> bound) {
-    Encryption encryption = new Encryption(identity.authenticator(), config);
-    Sockets sockets = new Sockets(loop, config.timeouts(), encryption);
-    CompletableFuture<PeerLinks> ready = new CompletableFuture<>();
-    sockets
-        .listen(
-            config.listen(),
-            from -> ready.join().isWelcome(from),
-            channel -> ready.join().accept(channel))
-        .addListener(
-            (ChannelFuture listening) -> {
-              if (!listening.isSuccess()) {
-                bound.completeExceptionally(listening.cause());
-                return;
-              }
-              Endpoint at = endpoint(config.listen(), listening.channel());
-              Peer self =
-                  new Peer(identity.id(), identity.advertised().orElse(at), identity.incarnation());
-              long session = new SecureRandom().nextLong();
-              TransportContext context =
-                  new TransportContext(
-                      loop,
-                      config,
-                      self,
-                      identity.authenticator(),
-                      session,
-                      ring,
-                      codec,
-                      new TransportContext.ScratchBuffer(),
-                      inbound,
-                      new TransportCounters(),
-                      new SendBudget(config.limits().maxQueuedInAll()),
-                      new LogThrottle(WARNING_INTERVAL, log::warn));
-              sockets.listening(listening.channel(), !self.endpoint().isDialable());
-              PeerLinks links = new PeerLinks(context, sockets);
-              ready.complete(links);
-              bound.complete(new TcpTransport(context, links, sockets, listening.channel()));
-            });
+    ChannelFuture listening =
+        sockets.listen(
+            address,
+            from -> bound.join().links.connections.isWelcome(from),
+            channel -> bound.join().links.accept(channel));
+    listening.addListener(
+        done -> {
+          if (!listening.isSuccess()) {
+            bound.completeExceptionally(listening.cause());
+            return;
+          }
+          Endpoint at = identity.advertised().orElse(endpoint(address, listening.channel()));
+          TransportContext context =
+              contextOf.apply(new Peer(identity.id(), at, identity.incarnation()));
+          sockets.listening(listening.channel(), !at.isDialable());
+          bound.complete(new TcpTransport(context, sockets, listening.channel()));
+        });
   }
 
   private static Endpoint endpoint(Endpoint asked, Channel server) {
@@ -182,7 +178,7 @@ public final class TcpTransport {
    * queue capacity are reserved for them. The supplier is polled about once a second.
    */
   public void pin(Supplier<? extends Collection<Peer>> peers) {
-    links.pin(peers);
+    links.connections.quota.pin(peers);
   }
 
   /**
@@ -196,7 +192,7 @@ public final class TcpTransport {
     pathTimeout = config.pathTimeout();
     view.setOwnAddresses(nat::addresses);
     links.traverse(paths);
-    links.sides().relayThrough(paths::connectSide);
+    links.connections.sides.relayThrough(paths::connectSide);
     nat.attach(paths);
   }
 
@@ -317,15 +313,15 @@ public final class TcpTransport {
 
   /** Spreads revocations that the node has learned of locally, not from a peer. */
   public void revoked(List<Revocation> fresh) {
-    links.revoked(fresh);
+    links.revocations.pass(fresh);
   }
 
   SideLinks sideLinks() {
-    return links.sides();
+    return links.connections.sides;
   }
 
   public TcpStats stats() {
-    return context.counters().snapshot(links.size(), context.budget().queued());
+    return context.counters().snapshot(links.connections.all().size(), context.budget().queued());
   }
 
   /**
@@ -343,7 +339,7 @@ public final class TcpTransport {
           context
               .loop()
               .schedule(
-                  links::abort,
+                  links.connections::abort,
                   context.config().timeouts().close().toMillis(),
                   TimeUnit.MILLISECONDS);
       server.close();

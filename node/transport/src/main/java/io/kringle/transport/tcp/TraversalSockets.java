@@ -90,7 +90,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
 
   @Override
   public void opened(Connection connection) {
-    inStep(() -> nat.pathOpened(connection.peer(), connection.path().kind()));
+    inStep(() -> nat.pathOpened(connection.peer(), connection.path.kind()));
     if (connection.hidesRing() && !context.ring().isJoining()) {
       // The node has joined through another seed during this handshake.
       links.retire(connection);
@@ -127,7 +127,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
         .flatMap(
             open ->
                 Sockets.remote(open.channel())
-                    .map(remote -> new Path(open.path().kind(), remote, open.isOfOwnRing())));
+                    .map(remote -> new Path(open.path.kind(), remote, open.isOfOwnRing())));
   }
 
   @Override
@@ -155,7 +155,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
   }
 
   private boolean hasDirectPath(Id peer) {
-    return links.current(peer).filter(open -> !open.path().isRelayed()).isPresent();
+    return links.current(peer).filter(open -> !open.path.isRelayed()).isPresent();
   }
 
   @Override
@@ -242,13 +242,10 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
     private void met(Channel opened, Preamble other) {
       attempts.remove(this);
       boolean isServer = own.isServerFor(other);
-      Connection next = connection != null ? connection : links.adopt(peer, isServer);
+      Connection next = connection != null ? connection : links.connections.adopt(peer, isServer);
       boolean isPunched = own.kind() == Kind.PUNCH || other.kind() != Kind.ACCEPT;
-      next.path()
-          .setKind(
-              ticket.isPresent()
-                  ? PathKind.RELAYED
-                  : isPunched ? PathKind.PUNCHED : PathKind.DIRECT);
+      next.path.setKind(
+          ticket.isPresent() ? PathKind.RELAYED : isPunched ? PathKind.PUNCHED : PathKind.DIRECT);
       sockets.encryption().secure(opened, isServer, peer, next);
       opened.closeFuture().addListener(down -> inStep(() -> reportUnlessOpened(next)));
     }
@@ -293,7 +290,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
         redeem(ctx, Preamble.read(in).orElseThrow().id(), Preamble.read(in));
       } else if (kind.isPresent()) {
         in.skipBytes(Preamble.BYTES);
-        connection.path().setKind(kind.get() == Kind.PUNCH ? PathKind.PUNCHED : PathKind.DIRECT);
+        connection.path.setKind(kind.get() == Kind.PUNCH ? PathKind.PUNCHED : PathKind.DIRECT);
         ctx.writeAndFlush(new Preamble(Kind.ACCEPT, context.self().id()).encode());
       }
       ctx.pipeline().remove(this);
@@ -302,10 +299,10 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
     private void redeem(ChannelHandlerContext ctx, Id ticket, Optional<Preamble> forwarded) {
       Optional<Circuit> circuit = forwarded.flatMap(any -> nat.redeem(ticket));
       if (circuit.isEmpty()) {
-        connection.handshake().refuse("the relay ticket is unknown, used or expired");
+        connection.handshake.refuse("the relay ticket is unknown, used or expired");
         return;
       }
-      links.release(connection);
+      links.connections.release(connection);
       while (ctx.pipeline().last() != this) {
         ctx.pipeline().removeLast();
       }

@@ -11,7 +11,7 @@ import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.identity.SigningKey;
 import io.kringle.transport.tcp.TestNode.Numbered;
-import io.kringle.transport.tcp.handshake.AddressCheck;
+import io.kringle.transport.tcp.handshake.PeerProof;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -145,7 +145,7 @@ class PublicHandshakeTest {
   })
   void recognizesDifferentAddressesOfSameMachine(String one, String other, boolean isSame)
       throws UnknownHostException {
-    assertThat(AddressCheck.isSame(InetAddress.getByName(one), InetAddress.getByName(other)))
+    assertThat(PeerProof.isSame(InetAddress.getByName(one), InetAddress.getByName(other)))
         .isEqualTo(isSame);
   }
 }

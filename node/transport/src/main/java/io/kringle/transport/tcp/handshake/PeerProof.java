@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp.handshake;
 
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict;
@@ -10,8 +11,10 @@ import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks what a connection's peer has proved about its identity, and whether that is enough. */
 public final class PeerProof {
@@ -81,8 +84,33 @@ public final class PeerProof {
               : "client %s advertises the address of another client".formatted(hello.id().brief()));
     }
     if (authenticator.mode() == Mode.PUBLIC && at.isPresent()) {
-      AddressCheck.check(hello, at.get());
+      checkAddress(hello, at.get());
     }
+  }
+
+  /**
+   * Throws unless a node of a public ring connects from its advertised address. Otherwise it could
+   * evade the subnet limits, or make other nodes dial a third party's machine.
+   */
+  private static void checkAddress(Hello hello, InetAddress at) throws HandshakeException {
+    Endpoint advertised = hello.advertised();
+    @Nullable InetAddress named = NetUtil.createInetAddressFromIpAddressString(advertised.host());
+    if (named == null) {
+      throw HandshakeException.permanent(
+          "node %s advertises %s, but a public ring requires an IP address, not a host name"
+              .formatted(hello.id().brief(), advertised));
+    }
+    if (!isSame(named, at)) {
+      throw HandshakeException.permanent(
+          "node %s advertises %s, but its actual IP address is %s; in a public ring the two must match"
+              .formatted(hello.id().brief(), advertised, at.getHostAddress()));
+    }
+  }
+
+  /** One machine has many loopback addresses, and many addresses in its IPv6 network. */
+  public static boolean isSame(InetAddress one, InetAddress other) {
+    return one.isLoopbackAddress() && other.isLoopbackAddress()
+        || ClientNetwork.of(one).equals(ClientNetwork.of(other));
   }
 
   /** Whether the certificate has expired or been revoked since the handshake. */

@@ -1,0 +1,248 @@
+package io.kringle.transport.tcp;
+
+import io.kringle.codec.CertificatesRevoked;
+import io.kringle.codec.LivenessProbe;
+import io.kringle.codec.LivenessReply;
+import io.kringle.codec.RevocationsKnown;
+import io.kringle.codec.UnknownType;
+import io.kringle.codec.WireMessages;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.UnknownMessage;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds all connections of a transport, from the dial or accept to the close. It admits them within
+ * the quota, has their peers verified, and hands the open ones to their {@link PeerLinks links}.
+ * Confined to the event loop.
+ */
+final class Connections implements ConnectionListener {
+  private static final Logger log = LoggerFactory.getLogger(Connections.class);
+
+  final SideLinks sides;
+  final ConnectionQuota quota;
+  final DuplicateIdResolver duplicates;
+  private final TransportContext context;
+  private final Sockets sockets;
+  private final PeerLinks links;
+  private final Set<Connection> connections = new LinkedHashSet<>();
+  private final DialBacks dialBacks;
+  private final RefusalCache refusals = new RefusalCache();
+  private int dials;
+  private boolean closed;
+  private Runnable whenEmpty = () -> {};
+
+  Connections(TransportContext context, Sockets sockets, PeerLinks links) {
+    this.context = context;
+    this.sockets = sockets;
+    this.links = links;
+    this.sides = new SideLinks(context, sockets);
+    this.quota = new ConnectionQuota(context.config(), connections, links::isIdle, links::retire);
+    this.duplicates =
+        new DuplicateIdResolver(
+            context,
+            id -> links.current(id).map(Connection::peer).or(() -> quota.pinned(id)),
+            this::probe);
+    this.dialBacks = new DialBacks(context, sockets, this::reached);
+  }
+
+  private void probe(Endpoint at) {
+    int length = context.codec().encodeToBuffer(new LivenessProbe());
+    links.contact(at, context.codec().buffer(), length);
+  }
+
+  List<Connection> all() {
+    return List.copyOf(connections);
+  }
+
+  /** Dials in a later turn, so that a failure is never reported within the call that caused it. */
+  Connection dial(Endpoint to, Optional<Id> wanted, boolean tls) {
+    Connection connection = Connection.dialled(context, this, to, wanted, ++dials);
+    context.loop().execute(() -> begin(connection, to, wanted, tls));
+    return connection;
+  }
+
+  private void begin(Connection connection, Endpoint to, Optional<Id> wanted, boolean tls) {
+    Optional<ConnectionEnd> refused = refusals.recent(to, System.nanoTime());
+    if (refused.isPresent() && !closed) {
+      connections.add(connection);
+      connection.markEnded(refused.get());
+      closed(connection);
+      return;
+    }
+    Optional<String> full = quota.refusal(wanted, Optional.empty());
+    connections.add(connection);
+    if (closed || full.isPresent()) {
+      connection.fail(closed ? "shutting down" : full.get());
+      closed(connection);
+    } else {
+      sockets.open(
+          to,
+          Sockets.From.PREFERRED,
+          channel -> sockets.encryption().dial(channel, to, tls, connection),
+          failure -> {
+            connection.fail(failure.reason());
+            closed(connection);
+          });
+    }
+  }
+
+  Connection accept(Channel channel) {
+    Connection connection = Connection.accepted(context, this);
+    sockets.encryption().accept(channel, connection);
+    return connection;
+  }
+
+  @Override
+  public boolean beginVerification(Connection connection, Hello hello) {
+    return dialBacks.begin(connection, hello) || duplicates.begin(connection, hello);
+  }
+
+  private void reached(Connection newcomer, Hello hello) {
+    if (!duplicates.begin(newcomer, hello)) {
+      newcomer.handshake.admit(hello);
+    }
+  }
+
+  /** Whether an address may open another connection. */
+  boolean isWelcome(InetAddress from) {
+    boolean isWelcome = quota.mayBeginHandshake(from);
+    if (!isWelcome) {
+      context.counters().refused("too many connection attempts from one address");
+    }
+    return isWelcome;
+  }
+
+  /** Creates the handler of a channel that leads to {@code peer} by traversal. */
+  Connection adopt(Id peer, boolean isServer) {
+    if (isServer) {
+      return Connection.accepted(context, this);
+    }
+    Endpoint unknown = Endpoint.ofClient(peer);
+    Connection connection = Connection.dialled(context, this, unknown, Optional.of(peer), ++dials);
+    connections.add(connection);
+    return connection;
+  }
+
+  /** Forgets an accepted connection whose channel serves another purpose. */
+  void release(Connection connection) {
+    connections.remove(connection);
+  }
+
+  /** {@inheritDoc} If too many connections are in their handshake, the oldest is refused. */
+  @Override
+  public void accepted(Connection connection) {
+    quota.beginHandshake();
+    connections.add(connection);
+    if (closed) {
+      connection.handshake.refuse("shutting down");
+    }
+  }
+
+  @Override
+  public Optional<String> refusal(Connection connection, Peer peer) {
+    return peer.isClient()
+        ? quota.clientRefusal()
+        : quota.refusal(Optional.of(peer.id()), connection.remote());
+  }
+
+  @Override
+  public ConnectionListener divertToSide(Connection connection) {
+    release(connection);
+    sides.accepted(connection);
+    return sides;
+  }
+
+  @Override
+  public int dials() {
+    return dials;
+  }
+
+  /** Closes all connections immediately, and drops queued frames. */
+  void abort() {
+    all().forEach(connection -> connection.fail("shutting down"));
+  }
+
+  @Override
+  public void opened(Connection connection) {
+    duplicates.onAlive(connection.peer());
+    links.opened(connection);
+  }
+
+  /** {@inheritDoc} Those that are not the transport's own go to the node. */
+  @Override
+  public void received(Peer from, Message message) {
+    if (message instanceof LivenessProbe) {
+      links.sendOwn(from, new LivenessReply());
+    } else if (message instanceof LivenessReply) {
+      duplicates.onAlive(from);
+    } else if (message instanceof RevocationsKnown known) {
+      links.revocations.compare(known, reply -> links.sendOwn(from, reply));
+    } else if (message instanceof CertificatesRevoked revoked) {
+      links.revocations.learn(from, revoked);
+    } else if (message instanceof UnknownMessage unknown) {
+      sentUnknown(from, unknown.number());
+    } else {
+      context.inbound().received(from, message);
+    }
+  }
+
+  /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
+  private void sentUnknown(Peer peer, int number) {
+    log.debug("{} sent a message of unknown type {}", peer, number);
+    if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.GO_AWAY) {
+      links.sendOwn(peer, new UnknownType(number));
+    }
+  }
+
+  @Override
+  public void goAwayReceived(Connection connection) {
+    links.goAwayReceived(connection);
+  }
+
+  @Override
+  public void closed(Connection connection) {
+    if (!connections.remove(connection)) {
+      return;
+    }
+    duplicates.closed(connection);
+    dialBacks.closed(connection);
+    connection
+        .dialledEndpoint()
+        .ifPresent(to -> refusals.note(to, connection.end(), System.nanoTime()));
+    if (connection.end() instanceof ConnectionEnd.Duplicate copy && !closed) {
+      context.inbound().duplicateDetected(copy.reason());
+    }
+    links.closed(connection);
+    if (connections.isEmpty()) {
+      whenEmpty.run();
+    }
+  }
+
+  void tick(long now) {
+    quota.updatePinned();
+    sides.tick();
+    all().forEach(connection -> connection.tick(now));
+  }
+
+  /** Closes all connections after their last writes; {@code done} runs when none is left. */
+  void close(Runnable done) {
+    closed = true;
+    whenEmpty = done;
+    sides.close();
+    all().forEach(Connection::finish);
+    if (connections.isEmpty()) {
+      done.run();
+    }
+  }
+}
