@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Holds this node's request handlers for replicated collections, at most one per kind. */
@@ -72,6 +73,18 @@ public final class CollectionHandlers {
       handler.onLeadershipChanged();
     } catch (RuntimeException fault) {
       world.contain("the handler of a collection", fault);
+    }
+  }
+
+  /** Runs code of a collection's handler; reports an exception, and passes it to {@code failed}. */
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
+  public void guard(Id collection, Runnable action, Consumer<RuntimeException> failed) {
+    try {
+      action.run();
+    } catch (RuntimeException fault) {
+      world.contain("the handler of collection " + collection, fault);
+      failed.accept(fault);
     }
   }
 }

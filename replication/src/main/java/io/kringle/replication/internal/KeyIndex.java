@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.StoredState;
@@ -57,13 +58,15 @@ public final class KeyIndex {
     return !node.storage.scan(arc, Optional.empty(), 1).isEmpty();
   }
 
-  /** Stores a record that was copied from another replica. */
-  public void putRecord(ArcStorage.Batch batch, Id id, String key, Bytes record) {
-    batch.putRecord(id, key, record);
-    if (mayHaveValue(key, record)) {
-      batch.putKey(key);
-    } else {
-      removeKey(batch, key);
+  /** Stores records that were copied from another replica. */
+  public void putRecords(ArcStorage.Batch batch, List<SnapshotMessage.Item> items) {
+    for (SnapshotMessage.Item item : items) {
+      batch.putRecord(item.id(), item.key(), item.record());
+      if (mayHaveValue(item.key(), item.record())) {
+        batch.putKey(item.key());
+      } else {
+        removeKey(batch, item.key());
+      }
     }
   }
 

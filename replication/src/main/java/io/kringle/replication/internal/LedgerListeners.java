@@ -6,14 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Notifies the listeners of append-only logs in registration order, and sums their subscribers. */
-final class LedgerListeners implements Ledgers.Listener {
+public final class LedgerListeners {
   private final List<Ledgers.Listener> listeners = new ArrayList<>();
 
-  void add(Ledgers.Listener listener) {
+  public void add(Ledgers.Listener listener) {
     listeners.add(listener);
   }
 
-  @Override
   public int onAppended(Id ledger, List<Ledgers.Item> items) {
     int audience = 0;
     for (Ledgers.Listener listener : listeners) {
@@ -22,7 +21,6 @@ final class LedgerListeners implements Ledgers.Listener {
     return audience;
   }
 
-  @Override
   public int audience(Id ledger) {
     int audience = 0;
     for (Ledgers.Listener listener : listeners) {
@@ -31,7 +29,6 @@ final class LedgerListeners implements Ledgers.Listener {
     return audience;
   }
 
-  @Override
   public void onLeadershipChanged() {
     listeners.forEach(Ledgers.Listener::onLeadershipChanged);
   }

@@ -3,7 +3,6 @@ package io.kringle.replication.internal;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
@@ -44,10 +43,10 @@ public final class ReplicationContext {
   public final Journal journal;
   public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex = new KeyIndex(this);
-  public final SetAsideReplicas setAside;
+  public final SetAsideReplicas setAside = new SetAsideReplicas(this);
   public final Replicas replicas;
 
-  private final LedgerListeners ledgerListeners = new LedgerListeners();
+  public final LedgerListeners ledgerListeners = new LedgerListeners();
 
   public final CollectionHandlers collectionHandlers;
 
@@ -125,27 +124,12 @@ public final class ReplicationContext {
     this.journal = new Journal(world, storage);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
-    this.setAside =
-        new SetAsideReplicas(
-            world,
-            codec,
-            storage,
-            counters,
-            (batch, row) -> keyIndex.removeRecord(batch, row.id(), row.key()));
     this.liveness = new MemberLiveness(ring);
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }
 
   public void setPromiseGate(PromiseGate gate) {
     promises = gate;
-  }
-
-  public Ledgers.Listener ledgerListeners() {
-    return ledgerListeners;
-  }
-
-  public void addLedgerListener(Ledgers.Listener listener) {
-    ledgerListeners.add(listener);
   }
 
   public void leadershipChanged() {
@@ -192,6 +176,11 @@ public final class ReplicationContext {
     return Configuration.same(peer, ring.self());
   }
 
+  /** Whether this incarnation of a node is a member of any local group. */
+  public boolean isGroupMember(Peer peer) {
+    return replicas.isGroupMember(peer.id(), peer.incarnation());
+  }
+
   /** Whether a member is dead, absent, or has lost its disk. */
   public boolean isGone(Peer member) {
     return !isSelf(member) && (ring.isFailed(member.id()) || hasLostDisk(member) || isAway(member));
@@ -227,6 +216,11 @@ public final class ReplicationContext {
   /** Whether a group lacks a majority now, or once its stopping and leaving voters are gone. */
   public boolean isLosingMajority(Configuration group) {
     return group.voters().stream().filter(this::stays).count() < group.majority();
+  }
+
+  /** Counts the voters that stay, besides this node. */
+  public long countOthersStaying(Configuration group) {
+    return group.voters().stream().filter(voter -> !isSelf(voter) && stays(voter)).count();
   }
 
   /** Whether a majority of a group's voters is present, so that it can change its members. */
@@ -294,6 +288,17 @@ public final class ReplicationContext {
     } else {
       transmit(member, message);
     }
+  }
+
+  /** Sends to each of the members, except to this node. */
+  public void sendToOthers(List<Peer> members, ReplicationMessage message) {
+    members.stream().filter(member -> !isSelf(member)).forEach(member -> send(member, message));
+  }
+
+  /** Sends to the leaves that share no group with this node. */
+  public void sendToOtherLeaves(ReplicationMessage message) {
+    sendToOthers(
+        ring.leafSet().peers().stream().filter(leaf -> !isGroupMember(leaf)).toList(), message);
   }
 
   /** Sends a message, bypassing the promise gate. */

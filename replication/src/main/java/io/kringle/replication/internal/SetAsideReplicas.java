@@ -11,8 +11,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Codec;
-import io.kringle.ring.World;
 import io.kringle.spi.BackupService;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -34,62 +31,46 @@ import java.util.function.Consumer;
 public final class SetAsideReplicas {
   private static final int PAGE_BYTES = 128 * 1024;
 
-  private final World world;
-  private final Codec codec;
-  private final ArcStorage storage;
-  private final ReplicationCounters counters;
-  private final BiConsumer<ArcStorage.Batch, ArcStorage.StoredRecord> removal;
+  private final ReplicationContext node;
   private final Map<Long, SetAsideReplica> byNumber = new TreeMap<>();
 
-  /**
-   * Creates an empty collection; {@code removal} removes a record together with its indexed key.
-   */
-  SetAsideReplicas(
-      World world,
-      Codec codec,
-      ArcStorage storage,
-      ReplicationCounters counters,
-      BiConsumer<ArcStorage.Batch, ArcStorage.StoredRecord> removal) {
-    this.world = world;
-    this.codec = codec;
-    this.storage = storage;
-    this.counters = counters;
-    this.removal = removal;
+  SetAsideReplicas(ReplicationContext node) {
+    this.node = node;
   }
 
   /** Registers a stored description, and moves the remaining rows. */
   public void restore(long number, SetAsideReplica replica) {
     byNumber.put(number, replica);
     if (!replica.isComplete()) {
-      world.after(Duration.ZERO, () -> movePage(number, replica));
+      node.world.after(Duration.ZERO, () -> movePage(number, replica));
     }
   }
 
   /** Takes over the records of a range, in the batch that removes their replica. */
   public void add(Arc range, BackupMessage.Content header, ArcStorage.Batch batch) {
-    if (storage.scan(range, Optional.empty(), 1).isEmpty()) {
+    if (node.storage.scan(range, Optional.empty(), 1).isEmpty()) {
       return;
     }
-    long number = world.random().nextLong();
+    long number = node.world.random().nextLong();
     SetAsideReplica replica = new SetAsideReplica(range, header, 0, Optional.empty(), false);
-    batch.putMeta(number, Bytes.of(codec.encode(replica)));
+    batch.putMeta(number, Bytes.of(node.codec.encode(replica)));
     restore(number, replica);
   }
 
   private void movePage(long number, SetAsideReplica before) {
-    ArcStorage.Batch batch = storage.batch();
+    ArcStorage.Batch batch = node.storage.batch();
     Optional<ArcStorage.RecordKey> last = before.last().map(StorageKeys::of);
-    List<ArcStorage.StoredRecord> chunk = storage.scan(before.range(), last, PAGE_BYTES);
+    List<ArcStorage.StoredRecord> chunk = node.storage.scan(before.range(), last, PAGE_BYTES);
     List<BackupMessage.Row> rows = new ArrayList<>();
     for (ArcStorage.StoredRecord each : chunk) {
-      Optional<Stored> value = RecordChecksum.open(codec, each.record());
+      Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
       if (value.isPresent()) {
         rows.addAll(BackupRows.of(last, each, value.get()));
         last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
       } else {
-        counters.damaged++;
+        node.counters.damaged++;
       }
-      removal.accept(batch, each);
+      node.keyIndex.removeRecord(batch, each.id(), each.key());
     }
 
     SetAsideReplica after =
@@ -99,10 +80,10 @@ public final class SetAsideReplicas {
             before.pages() + 1,
             last.map(ArcStorage.RecordKey::key),
             chunk.isEmpty());
-    batch.putLog(number, after.pages(), Bytes.of(codec.encode(before.header().with(rows))));
-    batch.putMeta(number, Bytes.of(codec.encode(after)));
+    batch.putLog(number, after.pages(), Bytes.of(node.codec.encode(before.header().with(rows))));
+    batch.putMeta(number, Bytes.of(node.codec.encode(after)));
     // After a failed write, the storage accepts no further batch until the node restarts.
-    storage.commit(
+    node.storage.commit(
         batch,
         result -> {
           if (result.isOk()) {
@@ -152,7 +133,7 @@ public final class SetAsideReplicas {
     if (index > replica.pages()) {
       return new BackupService.Page(to, from, true, true, true, new byte[0], Optional.empty());
     }
-    byte[] content = storage.log(number, index, index, PAGE_BYTES).get(0).entry().array();
+    byte[] content = node.storage.log(number, index, index, PAGE_BYTES).get(0).entry().array();
     Optional<String> next =
         index < lastIndex(replica) ? Optional.of(Long.toString(index + 1)) : Optional.empty();
     return new BackupService.Page(
@@ -166,10 +147,10 @@ public final class SetAsideReplicas {
             done,
             replica -> {
               byNumber.remove(number);
-              ArcStorage.Batch batch = storage.batch();
+              ArcStorage.Batch batch = node.storage.batch();
               batch.removeLog(number, 1, replica.pages());
               batch.removeMeta(number);
-              storage.commit(batch, done);
+              node.storage.commit(batch, done);
             });
   }
 

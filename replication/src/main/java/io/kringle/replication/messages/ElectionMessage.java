@@ -29,18 +29,6 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       Ranges.notNegative("the last term", lastTerm);
     }
 
-    /** Creates a request without a disk state, which is added when it is sent. */
-    public RequestVote(
-        long arc,
-        long generation,
-        long term,
-        boolean pre,
-        long lastIndex,
-        long lastTerm,
-        boolean released) {
-      this(arc, generation, term, pre, lastIndex, lastTerm, Optional.empty(), released);
-    }
-
     @Override
     public RequestVote on(DiskState state) {
       return new RequestVote(
@@ -61,12 +49,6 @@ public sealed interface ElectionMessage extends ReplicationMessage {
     public VoteReply {
       FieldRanges.sameLineage(generation, term);
       Ranges.notNegative("the requested term", asked);
-    }
-
-    /** Creates a reply without a disk state, which is added when it is sent. */
-    public VoteReply(
-        long arc, long generation, long term, boolean pre, long asked, boolean granted) {
-      this(arc, generation, term, pre, asked, granted, Optional.empty());
     }
 
     @Override

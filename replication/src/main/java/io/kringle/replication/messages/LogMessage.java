@@ -44,34 +44,6 @@ public sealed interface LogMessage extends ReplicationMessage {
       entries = List.copyOf(entries);
     }
 
-    /** Creates a request without a disk state, which is added when it is sent. */
-    public Append(
-        long arc,
-        long generation,
-        long term,
-        long previous,
-        long previousTerm,
-        List<Bytes> entries,
-        long commit,
-        long round,
-        long time,
-        long needed,
-        long lease) {
-      this(
-          arc,
-          generation,
-          term,
-          previous,
-          previousTerm,
-          entries,
-          commit,
-          round,
-          time,
-          needed,
-          Optional.empty(),
-          lease);
-    }
-
     @Override
     public Append on(DiskState state) {
       return new Append(
@@ -119,32 +91,6 @@ public sealed interface LogMessage extends ReplicationMessage {
       Ranges.atLeast("an index", NOTHING, index);
       Ranges.notNegative("a commit index", commit);
       Ranges.notNegative("a round", round);
-    }
-
-    /** Creates the reply of a member that cannot merge, without a disk state. */
-    public AppendReply(
-        long arc,
-        long generation,
-        long term,
-        boolean accepted,
-        long index,
-        long commit,
-        long round,
-        boolean hasSpace,
-        boolean leased) {
-      this(
-          arc,
-          generation,
-          term,
-          accepted,
-          index,
-          commit,
-          round,
-          hasSpace,
-          Optional.empty(),
-          leased,
-          false,
-          !hasSpace);
     }
 
     @Override

@@ -18,6 +18,7 @@ public interface ReplicationMessage extends Message {
    * the sender's disk, which includes everything that the message asserts.
    */
   interface Promise extends ReplicationMessage {
+    /** Returns the state of the disk; empty until {@link #on} adds it, when the message is sent. */
     Optional<DiskState> disk();
 
     Promise on(DiskState disk);

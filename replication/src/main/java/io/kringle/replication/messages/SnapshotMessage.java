@@ -99,19 +99,6 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       Ranges.notNegative("a term", indexTerm);
     }
 
-    /** Creates a status without a disk state, which is added when it is sent. */
-    public SnapshotStatus(
-        long arc,
-        long generation,
-        long term,
-        long index,
-        long indexTerm,
-        Id to,
-        Optional<String> cursor,
-        boolean complete) {
-      this(arc, generation, term, index, indexTerm, to, cursor, complete, Optional.empty());
-    }
-
     @Override
     public SnapshotStatus on(DiskState state) {
       return new SnapshotStatus(

@@ -1,7 +1,6 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.RecoveryConsent;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
@@ -18,16 +17,13 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Decommission;
 import io.kringle.replication.internal.group.DiskCheck;
 import io.kringle.replication.internal.group.DiskGossip;
-import io.kringle.replication.internal.group.FinalCheckpoint;
 import io.kringle.replication.internal.group.InitialReplicas;
 import io.kringle.replication.internal.group.Merger;
 import io.kringle.replication.internal.group.Merges;
 import io.kringle.replication.internal.group.NewerVoterSets;
 import io.kringle.replication.internal.group.PeerDiskCheck;
-import io.kringle.replication.internal.group.PlannedAbsence;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.group.Recoveries;
@@ -37,7 +33,6 @@ import io.kringle.replication.internal.group.RingObserver;
 import io.kringle.replication.internal.group.SenderVerification;
 import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
-import io.kringle.replication.internal.group.StopRisks;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.internal.operations.OperationClient;
@@ -99,8 +94,7 @@ public final class Replication {
   private final Merger merger;
   private final RecoveryFencing fencing;
   private final Recoveries recoveries;
-  private final PlannedAbsence plannedAbsence;
-  private final Decommission decommission;
+  private final Handover handover;
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
   private final Records records;
@@ -128,23 +122,27 @@ public final class Replication {
     this.peerDisks = new PeerDiskCheck(node, groups.all(), diskCheck);
     node.setPromiseGate(diskCheck);
     this.server = new OperationServer(node, groups);
-    this.decommission = new Decommission(node, groups.byArc());
+    this.handover = new Handover(node, groups);
     this.creation =
         new ReplicaCreation(
-            node, groups.byArc(), verification, this::adoptOffered, staleReplicas, decommission);
+            node,
+            groups.byArc(),
+            verification,
+            this::adoptOffered,
+            staleReplicas,
+            handover.decommission);
     this.underReplication = new UnderReplication(node);
     this.spaceMonitor = new SpaceMonitor(node, groups);
     this.merges = new Merges(node, groups.byArc(), staleReplicas);
     this.merger = new Merger(node, groups);
     this.fencing = new RecoveryFencing(node, groups.byArc(), verification);
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
-    this.plannedAbsence = new PlannedAbsence(node, groups.byArc());
     this.initialReplicas = new InitialReplicas(node, groups.all());
     this.diskGossip = new DiskGossip(node);
     OperationClient client = new OperationClient(node, server);
-    this.records = new RingRecords(node, client, server, groups.all());
-    this.ledgers = new RingLedgers(node, client, server);
-    this.collections = new RingCollections(node, client, server);
+    this.records = new RingRecords(node, client, groups.all());
+    this.ledgers = new RingLedgers(client);
+    this.collections = new RingCollections(client);
     this.backups = new RingBackups(node, client);
   }
 
@@ -219,7 +217,7 @@ public final class Replication {
     } else if (message instanceof RecoveryMessage ofSurvey) {
       recoveries.received(from, ofSurvey);
     } else if (message instanceof MemberMessage.AwayReply noted) {
-      plannedAbsence.onReply(from, noted);
+      handover.plannedAbsence.onReply(from, noted);
     } else if (message instanceof MemberMessage.Newcomer) {
       if (node.ring.leafSet().contains(from.id())) {
         node.endAbsences();
@@ -265,84 +263,14 @@ public final class Replication {
     }
   }
 
-  /**
-   * Prepares a temporary stop: transfers leadership, asks the groups to keep this member for {@link
-   * ReplicationConfig.Stop#keepPlace}, and persists the arcs' clocks. If a group is too small to
-   * continue without this node, the node gives up its memberships as in {@link #handOver}.
-   *
-   * @param done called once, when the groups are ready or the stop timeout has passed
-   */
-  public void prepareRestart(Runnable done) {
-    decommission.cancel();
-    Runnable thenSaveClocks = () -> finishStop(done);
-    if (plannedAbsence.isTooFew()) {
-      handOver(thenSaveClocks);
-    } else {
-      plannedAbsence.begin(thenSaveClocks);
-    }
-  }
-
-  /**
-   * Hands all replicas over before this node leaves the ring, as far as other nodes can take them.
-   *
-   * @param done called once, when no replica is left or the stop timeout has passed
-   */
-  public void handOver(Runnable done) {
-    decommission.cancel();
-    decommission.beginStop(done);
-  }
-
-  /** Renews the notice of an absence, which may have expired, and persists the arcs' clocks. */
-  public void finishStop(Runnable done) {
-    plannedAbsence.renew();
-    FinalCheckpoint.write(node, groups.all(), done);
-  }
-
-  /** Returns {@link StopRisks#of} this node's arcs. */
-  public List<String> stopRisks(boolean leaves) {
-    return StopRisks.of(node, groups.all(), leaves);
-  }
-
-  /** Whether a nearby node is alive, and neither stopping nor leaving. */
-  public boolean hasStayingPeer() {
-    return node.hasStayingPeer();
-  }
-
   /** Whether this node has voted in all arcs that belong on it at one time since its start. */
   public boolean hasInitialReplicas() {
     return initialReplicas.isComplete();
   }
 
-  /**
-   * Decommissions this node: other nodes catch up first, then take over its replicas.
-   *
-   * @param forced whether to leave even if arcs would have too few replicas
-   * @param within the positive timeout, after which the node stays
-   * @param done the number of replicas that no other node can take; or {@code TIMEOUT}, {@code
-   *     REFUSED} if too few nodes remain, {@code CLOSED} after {@link #cancelLeave}, {@code
-   *     OVERLOADED} if the node is already leaving
-   */
-  public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
-    if (decommission.isInFlight()) {
-      done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is already leaving"));
-    } else {
-      decommission.begin(forced, within, done);
-    }
-  }
-
   /** Whether no local replica has any data, in its storage or in its log. */
   public boolean isEmpty() {
     return groups.all().stream().noneMatch(RaftGroup::holdsData);
-  }
-
-  /** Cancels a running {@link #leave}. Replicas that were handed over return eventually. */
-  public void cancelLeave() {
-    decommission.cancel();
-  }
-
-  /** Lists the reasons against leaving permanently; empty if enough nodes remain. */
-  public List<String> obstaclesToLeaving() {
-    return decommission.obstacles();
   }
 
   private void tick() {
@@ -352,7 +280,7 @@ public final class Replication {
     spaceMonitor.tick();
     initialReplicas.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
-    node.liveness.retainOnly(this::isMember);
+    node.liveness.retainOnly(node::isGroupMember);
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
         group.election.checkLeader();
@@ -376,10 +304,6 @@ public final class Replication {
     node.world.after(TICK, this::tick);
   }
 
-  private boolean isMember(Peer peer) {
-    return groups.all().stream().anyMatch(group -> group.replica.configuration().includes(peer));
-  }
-
   public Records records() {
     return records;
   }
@@ -398,6 +322,10 @@ public final class Replication {
 
   public Backups backups() {
     return backups;
+  }
+
+  public Handover handover() {
+    return handover;
   }
 
   /**

@@ -232,12 +232,12 @@ public final class Cluster {
     }
 
     void leave() {
-      replication.handOver(this::takeLeave);
+      replication.handover().handOver(this::takeLeave);
     }
 
     /** Stops in order, to come back. */
     void stopGracefully() {
-      replication.prepareRestart(this::takeLeave);
+      replication.handover().prepareRestart(this::takeLeave);
     }
 
     /** The ring does not take a node for dead that has taken leave of it. */

@@ -165,7 +165,7 @@ final class FullStackTest {
     }
     Node leaver = nodes.remove(size - 1);
     AtomicBoolean gone = new AtomicBoolean();
-    leaver.replication.handOver(() -> leaver.ring.leave(() -> gone.set(true)));
+    leaver.replication.handover().handOver(() -> leaver.ring.leave(() -> gone.set(true)));
     assertThat(simulation.runUntil(gone::get, Duration.ofSeconds(9))).isTrue();
     assertThat(leaver.replication.hasReplicas()).as("keeps anything").isFalse();
     simulation.kill(leaver.peer.id());

@@ -152,6 +152,7 @@ final class MessagesTest {
             0,
             0,
             0,
+            Optional.empty(),
             0);
     long last = group.replica.log.last();
     Peer stranger = new Peer(Id.ofKey("stranger"), new Endpoint("10.0.0.9", 9), 9);

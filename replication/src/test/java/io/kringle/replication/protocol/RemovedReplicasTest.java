@@ -137,7 +137,18 @@ class RemovedReplicasTest {
     ArcStatus then = before.get(arc);
     LogMessage.Append append =
         new LogMessage.Append(
-            arc, generations.get(arc), 0, then.applied(), 0, List.of(), 0, 1, 0, 0, 0);
+            arc,
+            generations.get(arc),
+            0,
+            then.applied(),
+            0,
+            List.of(),
+            0,
+            1,
+            0,
+            0,
+            Optional.empty(),
+            0);
     released.later(Duration.ZERO, () -> released.replication.received(formerLeader(), append));
     cluster.run(Duration.ofMillis(20));
     assertThat(replies)

@@ -95,6 +95,7 @@ final class SenderVerificationTest {
             false,
             1_000_000,
             group.replica.term(),
+            Optional.empty(),
             false);
       }
     },
@@ -108,6 +109,7 @@ final class SenderVerificationTest {
             false,
             1_000_000,
             group.replica.term(),
+            Optional.empty(),
             false);
       }
     },
@@ -181,7 +183,8 @@ final class SenderVerificationTest {
             LAST_OF_LINEAGE,
             false,
             group.replica.term() + 1,
-            true);
+            true,
+            Optional.empty());
       }
     },
     ANSWER_TO_ENTRIES {
@@ -196,6 +199,9 @@ final class SenderVerificationTest {
             0,
             0,
             true,
+            Optional.empty(),
+            false,
+            false,
             false);
       }
     },
@@ -203,7 +209,15 @@ final class SenderVerificationTest {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return new SnapshotMessage.SnapshotStatus(
-            group.replica.arc, 0, LAST_OF_LINEAGE, 0, 0, Id.ZERO, Optional.empty(), true);
+            group.replica.arc,
+            0,
+            LAST_OF_LINEAGE,
+            0,
+            0,
+            Id.ZERO,
+            Optional.empty(),
+            true,
+            Optional.empty());
       }
     },
     HAND_OVER {
@@ -241,6 +255,7 @@ final class SenderVerificationTest {
           1,
           0,
           0,
+          Optional.empty(),
           0);
     }
   }
@@ -390,6 +405,7 @@ final class SenderVerificationTest {
               1,
               0,
               0,
+              Optional.empty(),
               0);
       member.inbox.received(leader.replica.node.self(), forged);
       assertThat(member.replica.log.last()).isEqualTo(last);

@@ -37,6 +37,7 @@ public final class Forgery {
           append.round(),
           append.time(),
           append.needed(),
+          Optional.empty(),
           append.lease());
     }
     return message instanceof SnapshotMessage.InstallSnapshot offer ? withoutFloor(offer) : message;

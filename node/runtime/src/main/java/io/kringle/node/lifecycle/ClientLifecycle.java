@@ -50,7 +50,7 @@ public record ClientLifecycle(
 
   @Override
   public void stop(Runnable done) {
-    layers.stop(() -> replication.finishStop(() -> ring.leave(done)));
+    layers.stop(() -> replication.handover().finishStop(() -> ring.leave(done)));
   }
 
   @Override

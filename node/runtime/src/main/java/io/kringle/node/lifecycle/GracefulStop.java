@@ -65,10 +65,10 @@ final class GracefulStop {
     deadline = world.now() + within.toNanos();
     if (leaves()) {
       layers.all().forEach(layer -> layer.setLeaving(true));
-      replication.handOver(this::awaitLayers);
+      replication.handover().handOver(this::awaitLayers);
     } else {
       layers.all().forEach(Layer::prepareStop);
-      replication.prepareRestart(this::awaitLayers);
+      replication.handover().prepareRestart(this::awaitLayers);
     }
   }
 
@@ -80,11 +80,11 @@ final class GracefulStop {
     List<String> pending = new ArrayList<>();
     for (Layer layer : layers.all()) {
       (leaves() ? layer.pendingHandOver() : layer.pendingStop()).ifPresent(pending::add);
-      if (leaves() && replication.hasStayingPeer()) {
+      if (leaves() && replication.handover().hasStayingPeer()) {
         layer.lastCopies().ifPresent(what -> pending.add("the last copies of some " + what));
       }
     }
-    if (pending.isEmpty() || isLate() || !replication.hasStayingPeer()) {
+    if (pending.isEmpty() || isLate() || !replication.handover().hasStayingPeer()) {
       end(pending);
     } else {
       world.after(POLL_INTERVAL, this::awaitLayers);
@@ -96,7 +96,7 @@ final class GracefulStop {
   }
 
   private void end(List<String> pending) {
-    List<String> risks = new ArrayList<>(replication.stopRisks(leaves()));
+    List<String> risks = new ArrayList<>(replication.handover().stopRisks(leaves()));
     pending.forEach(what -> risks.add(what + " were not handed over to other nodes"));
     String risk = String.join("; ", risks);
     if (!risks.isEmpty()) {

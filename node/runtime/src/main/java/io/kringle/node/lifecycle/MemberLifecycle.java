@@ -135,7 +135,7 @@ public final class MemberLifecycle implements Lifecycle {
     if (prepared.equals(Result.ok(OnStop.LEAVE))) {
       ring.leavePermanently(done);
     } else {
-      replication.finishStop(() -> ring.leave(done));
+      replication.handover().finishStop(() -> ring.leave(done));
     }
   }
 
@@ -164,19 +164,19 @@ public final class MemberLifecycle implements Lifecycle {
     handOver.begin(
         forced,
         within,
-        result -> result.proceed(ended, left -> replication.leave(forced, left, ended)));
+        result -> result.proceed(ended, left -> replication.handover().leave(forced, left, ended)));
   }
 
   @Override
   public void stay() {
     if (!stopping.hasBegun()) {
       handOver.cancel();
-      replication.cancelLeave();
+      replication.handover().cancelLeave();
     }
   }
 
   @Override
   public List<String> obstaclesToLeaving() {
-    return replication.obstaclesToLeaving();
+    return replication.handover().obstaclesToLeaving();
   }
 }

@@ -29,7 +29,6 @@ public final class Election {
   private static final int MAX_DOUBLINGS = 3;
   private static final Duration PING_INTERVAL = Duration.ofMillis(300);
   private static final int PINGS = 3;
-  private static final Timer NONE = () -> {};
 
   private final Replica replica;
   private final RoleTransitions roles;
@@ -40,8 +39,8 @@ public final class Election {
   private final Map<Id, Timer> held = new HashMap<>();
 
   private Stage stage = Stage.WAITING;
-  private Timer timer = NONE;
-  private Timer pingTimer = NONE;
+  private Timer timer = Timer.NONE;
+  private Timer pingTimer = Timer.NONE;
   private boolean pinging;
 
   /** Whether the previous leader has sent TimeoutNow, and so released its lease. */
@@ -93,7 +92,7 @@ public final class Election {
   public void checkLeader() {
     if (replica.leader().filter(node::isGone).isPresent()) {
       leaderLost();
-    } else if (replica.leader().isEmpty() && timer == NONE) {
+    } else if (replica.leader().isEmpty() && timer == Timer.NONE) {
       schedule(randomWait());
     }
   }
@@ -132,11 +131,7 @@ public final class Election {
 
   /** Tells the other voters to find another leader. */
   public void announceNotLeading() {
-    for (Peer voter : replica.configuration().voters()) {
-      if (!node.isSelf(voter)) {
-        node.send(voter, notLeading());
-      }
-    }
+    node.sendToOthers(replica.configuration().voters(), notLeading());
   }
 
   private ReplicationMessage notLeading() {
@@ -162,7 +157,7 @@ public final class Election {
       attempts = 0;
       refused = false;
       cancel();
-    } else if (timer == NONE) {
+    } else if (timer == Timer.NONE) {
       schedule(randomWait());
     }
   }
@@ -177,7 +172,7 @@ public final class Election {
 
   private void cancel() {
     timer.cancel();
-    timer = NONE;
+    timer = Timer.NONE;
   }
 
   private long randomWait() {
@@ -195,7 +190,7 @@ public final class Election {
   }
 
   private void onTimeout() {
-    timer = NONE;
+    timer = Timer.NONE;
     if (replica.isAlive() && replica.leader().isEmpty()) {
       Duration bound = replica.lease.remainingFor(node.self());
       if (bound.isZero()) {
@@ -288,6 +283,7 @@ public final class Election {
                 pre,
                 replica.log.last(),
                 replica.log.lastTerm(),
+                Optional.empty(),
                 released && !pre));
       }
     }
@@ -330,16 +326,11 @@ public final class Election {
       roles.follow(reply.term(), Optional.empty());
       return;
     }
-    boolean ours = reply.granted() && Configuration.contains(electorate(), from);
-    if (ours
-        && reply.pre()
-        && stage == Stage.PRE_CANDIDATE
-        && reply.asked() == replica.term() + 1) {
-      grantedBy(from.id());
-    } else if (ours
-        && !reply.pre()
-        && stage == Stage.CANDIDATE
-        && reply.asked() == replica.term()) {
+    boolean isAwaited =
+        reply.pre()
+            ? stage == Stage.PRE_CANDIDATE && reply.asked() == replica.term() + 1
+            : stage == Stage.CANDIDATE && reply.asked() == replica.term();
+    if (isAwaited && reply.granted() && Configuration.contains(electorate(), from)) {
       grantedBy(from.id());
     }
   }
@@ -348,7 +339,7 @@ public final class Election {
 
   private void onRequestVote(Peer from, ElectionMessage.RequestVote request) {
     if (!replica.configuration().includes(from)) {
-      FormerMembers.notifyRemoved(replica, from, request.generation());
+      replica.notifyRemoved(from, request.generation());
     }
     if (request.pre()) {
       onPreVote(from, request);
@@ -455,6 +446,7 @@ public final class Election {
             replica.term(),
             request.pre(),
             request.term(),
-            grant));
+            grant,
+            Optional.empty()));
   }
 }

@@ -4,12 +4,14 @@ import io.kringle.common.Timer;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -23,7 +25,6 @@ public final class Leadership {
   private static final Duration LAZY_SEND_DELAY = Duration.ofMillis(5);
   private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final Timer NONE = () -> {};
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -54,8 +55,8 @@ public final class Leadership {
   private boolean recording;
 
   private boolean over;
-  private Timer tick = NONE;
-  private Timer lazyTimer = NONE;
+  private Timer tick = Timer.NONE;
+  private Timer lazyTimer = Timer.NONE;
 
   /** Chooses the members of the group, and its leader. */
   public interface Placement {
@@ -192,14 +193,14 @@ public final class Leadership {
   }
 
   private void scheduleLazySend() {
-    if (!over && lazyTimer == NONE) {
+    if (!over && lazyTimer == Timer.NONE) {
       lazyTimer = node.world.after(LAZY_SEND_DELAY, this::sendPending);
     }
   }
 
   /** Sends each member the entries and the commit index that it lacks. */
   private void sendPending() {
-    lazyTimer = NONE;
+    lazyTimer = Timer.NONE;
     for (MemberProgress progress : members.others()) {
       replicator.sendEntries(progress);
       if (progress.sentCommit < replica.commit()) {
@@ -241,24 +242,18 @@ public final class Leadership {
   }
 
   public void appended(Peer from, LogMessage.AppendReply reply) {
-    if (reply.term() == replica.term() && reply.index() <= replica.log.last()) {
-      progress(from).ifPresent(progress -> appended(progress, reply));
+    if (reply.index() <= replica.log.last()) {
+      onReply(from, reply, progress -> replicator.onAppendReply(progress, reply));
     }
   }
 
-  private void appended(MemberProgress progress, LogMessage.AppendReply reply) {
-    replicator.onAppendReply(progress, reply);
-    proceed(progress);
+  public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
+    onReply(from, reply, progress -> replicator.received(progress, reply));
   }
 
-  public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
+  private void onReply(Peer from, ReplicationMessage reply, Consumer<MemberProgress> update) {
     if (reply.term() == replica.term()) {
-      progress(from)
-          .ifPresent(
-              progress -> {
-                replicator.received(progress, reply);
-                proceed(progress);
-              });
+      progress(from).ifPresent(update.andThen(this::proceed));
     }
   }
 
@@ -294,7 +289,7 @@ public final class Leadership {
               .with("members", now.voters()));
     }
     for (Peer peer : before.members()) {
-      FormerMembers.notifyRemoved(replica, peer, before.generation());
+      replica.notifyRemoved(peer, before.generation());
     }
     recording = true;
     replica.whenSaved(this::recorded);
@@ -351,7 +346,7 @@ public final class Leadership {
       busySince = node.world.now();
     }
     busy = working;
-    if (tick == NONE && (working || isOutstanding())) {
+    if (tick == Timer.NONE && (working || isOutstanding())) {
       tick = node.world.after(TICK, this::ticked);
     }
     if (reads.isWaiting()) {
@@ -384,7 +379,7 @@ public final class Leadership {
   }
 
   private void ticked() {
-    tick = NONE;
+    tick = Timer.NONE;
     if (isWorking() && !hasActiveQuorum()) {
       if (!placement.tryRollBack()) {
         roles.follow(replica.term(), Optional.empty());

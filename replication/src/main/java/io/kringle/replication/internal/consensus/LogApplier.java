@@ -13,7 +13,6 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecordChecksum;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -87,7 +86,7 @@ public final class LogApplier {
   public void commitTo(long index) {
     if (index > replica.commit()) {
       replica.committed(index);
-      apply();
+      applyCommitted();
     }
   }
 
@@ -103,18 +102,15 @@ public final class LogApplier {
     }
   }
 
-  public void resume() {
-    apply();
-  }
-
   /** Resumes applying, and skips the half that a split will remove. */
   public void resumeWithout(DamagedSplitHalf half) {
     lost = Optional.of(half);
-    apply();
+    applyCommitted();
     lost = Optional.empty();
   }
 
-  private void apply() {
+  /** Applies the committed entries; also resumes after a repair. */
+  public void applyCommitted() {
     Effects effects = new Effects();
     boolean isValid = true;
     while (isValid
@@ -155,74 +151,49 @@ public final class LogApplier {
       return true;
     }
     Configuration configuration = replica.configurations.applied();
+    Consumer<ClientMessage.Reply> outcomes =
+        reply -> effects.outcomes().add(new Outcome(index, reply));
+    boolean isIntact = true;
     if (entry instanceof Entry.Put put) {
       Optional<ClientMessage.Reply> reply = machine.apply(index, put, configuration);
-      reply.ifPresentOrElse(
-          each -> effects.outcomes().add(new Outcome(index, each)),
-          () -> replica.damaged(Id.ofKey(put.write().key())));
+      reply.ifPresent(outcomes);
+      isIntact = reply.isPresent();
       compaction.applied(put.write().value().map(Bytes::size).orElse(0));
-      return reply.isPresent();
-    }
-    if (entry instanceof Entry.AddItems items) {
-      return applyToLedger(index, items, configuration.arc(), effects);
-    }
-    if (entry instanceof Entry.KeepItems keep) {
-      return applyToLedger(index, keep, configuration.arc(), effects);
-    }
-    if (entry instanceof Entry.ChangeCollection change) {
-      effects.outcomes().add(new Outcome(index, machine.apply(index, change, configuration)));
+    } else if (entry instanceof Entry.AddItems items) {
+      Optional<List<ClientMessage.MutationReply>> replies =
+          machine.ledgers().apply(index, items, configuration.arc());
+      replies.ifPresent(all -> all.forEach(outcomes));
+      isIntact = replies.isPresent();
+      items.payloads().forEach(payload -> compaction.applied(payload.size()));
+    } else if (entry instanceof Entry.KeepItems keep) {
+      Optional<ClientMessage.Reply> reply =
+          machine.ledgers().apply(index, keep, configuration.arc());
+      reply.ifPresent(outcomes);
+      isIntact = reply.isPresent();
+    } else if (entry instanceof Entry.ChangeCollection change) {
+      outcomes.accept(machine.apply(index, change, configuration));
       change.puts().forEach(item -> compaction.applied(item.value().size()));
-      return true;
-    }
-    if (entry instanceof Entry.RestoreRow restore) {
+    } else if (entry instanceof Entry.RestoreRow restore) {
       compaction.applied(restore.value().size());
-      return RecordChecksum.open(node.codec, restore.value())
-          .map(
-              value ->
-                  applyRestored(index, new BackupMessage.Row(restore.key(), value), configuration))
-          .orElse(true);
-    }
-    if (entry instanceof Entry.MarkRestore mark) {
+      isIntact =
+          RecordChecksum.open(node.codec, restore.value())
+              .map(value -> new BackupMessage.Row(restore.key(), value))
+              .map(row -> machine.apply(index, row, configuration))
+              .orElse(true);
+    } else if (entry instanceof Entry.MarkRestore mark) {
       machine.apply(mark);
       replica.metaChanged();
-    }
-    if (entry instanceof Entry.Expire expire && !machine.apply(index, expire, configuration)) {
-      replica.damaged(Id.ofKey(expire.key()));
-      return false;
-    }
-    if (entry instanceof Entry.Collect collect) {
+    } else if (entry instanceof Entry.Expire expire) {
+      isIntact = machine.apply(index, expire, configuration);
+    } else if (entry instanceof Entry.Collect collect) {
       machine.apply(index, collect, configuration);
       collect.tombstones().forEach(each -> compaction.applied(each.key().length()));
       replica.metaChanged();
     }
-    return true;
-  }
-
-  private boolean applyRestored(long index, BackupMessage.Row row, Configuration configuration) {
-    boolean isIntact = machine.apply(index, row, configuration);
     if (!isIntact) {
-      replica.damaged(row.id());
+      replica.damaged(entry.targetId().orElseThrow());
     }
-
     return isIntact;
-  }
-
-  private boolean applyToLedger(long index, Entry.AddItems items, Arc arc, Effects effects) {
-    Optional<List<ClientMessage.MutationReply>> replies =
-        machine.ledgers().apply(index, items, arc);
-    items.payloads().forEach(payload -> compaction.applied(payload.size()));
-    replies.ifPresentOrElse(
-        all -> all.forEach(each -> effects.outcomes().add(new Outcome(index, each))),
-        () -> replica.damaged(items.ledger()));
-    return replies.isPresent();
-  }
-
-  private boolean applyToLedger(long index, Entry.KeepItems keep, Arc arc, Effects effects) {
-    Optional<ClientMessage.Reply> reply = machine.ledgers().apply(index, keep, arc);
-    reply.ifPresentOrElse(
-        each -> effects.outcomes().add(new Outcome(index, each)),
-        () -> replica.damaged(keep.ledger()));
-    return reply.isPresent();
   }
 
   /** Stores the applied changes. A failure stops the replica, as it would apply over a gap. */

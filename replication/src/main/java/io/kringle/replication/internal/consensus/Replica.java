@@ -9,6 +9,7 @@ import io.kringle.replication.internal.Journal;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Holds the state of one Raft server (Ongaro, Ousterhout 2014, figure 2) and its records. It makes
@@ -41,7 +44,7 @@ public final class Replica implements Journal.Writer {
   public final PastSplits splits;
   public final ArcClock clock;
   final LeaseGrant lease;
-  final RecordMachine machine;
+  public final RecordMachine machine;
   private final Owner owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
   private long term;
@@ -207,6 +210,11 @@ public final class Replica implements Journal.Writer {
     return applied;
   }
 
+  /** Returns the entries of the log that are not applied yet. */
+  public Stream<Entry> unapplied() {
+    return LongStream.rangeClosed(applied + 1, log.last()).mapToObj(log::entry);
+  }
+
   void committed(long index) {
     commit = index;
   }
@@ -223,6 +231,23 @@ public final class Replica implements Journal.Writer {
       isMerged |= log.entry(index) instanceof Entry.CommitMerge;
     }
     return log.termAt(commit) > older && !isMerged;
+  }
+
+  /**
+   * Notifies a former member once its removal is committed; it then keeps only a {@link
+   * RemovedReplica}. Each generation has one committed configuration, so a different one of the
+   * same generation was never committed.
+   */
+  public void notifyRemoved(Peer peer, long itsGeneration) {
+    Configuration committed = configurations.applied();
+    if (committed.generation() >= itsGeneration
+        && !committed.includes(peer)
+        && !configuration().includes(peer)) {
+      node.send(
+          peer,
+          new MemberMessage.Removed(
+              arc, committed.generation(), term(), splits.all(), Optional.empty()));
+    }
   }
 
   /**
@@ -243,18 +268,16 @@ public final class Replica implements Journal.Writer {
     return machine.read(id, key);
   }
 
-  /** As {@link #read}, for a write that this leader is about to propose. */
-  public Optional<StoredState> readAhead(Id id, String key) {
-    return machine.readAhead(id, key);
-  }
-
-  /** Drops the read-ahead, as this node stops proposing writes. */
-  public void forgetReadAhead() {
-    machine.forgetReadAhead();
-  }
-
   public TombstoneWatermark watermark() {
     return machine.watermark();
+  }
+
+  /** Whether no record follows a chunk of a scan. */
+  public boolean isLastChunk(Arc scanned, List<ArcStorage.StoredRecord> chunk) {
+    return chunk.isEmpty()
+        || node.storage
+            .scan(scanned, Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
+            .isEmpty();
   }
 
   /** Returns how often the arc may have lost committed changes; a restore counts several times. */

@@ -133,6 +133,7 @@ final class Replicator {
             reads.round(),
             replica.clock.now(),
             needed == Long.MAX_VALUE ? 0 : needed,
+            Optional.empty(),
             lease.requestedMillis()));
   }
 

@@ -1,7 +1,9 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.MessageDispatcher;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
@@ -11,11 +13,13 @@ import java.util.Optional;
 /** Lets the nodes of a Raft group tell each other that they will be away temporarily. */
 public final class AbsenceNotices {
   private final RaftGroup group;
+  private final Replica replica;
   private final ReplicationContext node;
 
   AbsenceNotices(RaftGroup group) {
     this.group = group;
-    this.node = group.replica.node;
+    this.replica = group.replica;
+    this.node = replica.node;
   }
 
   void listen(MessageDispatcher inbox) {
@@ -25,7 +29,7 @@ public final class AbsenceNotices {
   /** Handles a member's own notice, or a forwarded one, which counts only if none is known. */
   private void onAway(Peer from, MemberMessage.Away away) {
     Peer member = away.member();
-    Configuration now = group.replica.configuration();
+    Configuration now = replica.configuration();
     if (!now.includes(from) || !now.includes(member)) {
       return;
     }
@@ -44,7 +48,7 @@ public final class AbsenceNotices {
   /** Corrects a peer that believes this node to be absent. */
   private void denyTo(Peer from) {
     if (!node.absences.contains(node.self())) {
-      send(from, node.self(), Duration.ZERO);
+      node.send(from, away(node.self(), Duration.ZERO));
     }
   }
 
@@ -55,18 +59,13 @@ public final class AbsenceNotices {
       return;
     }
     node.absences.add(member, duration, node.world.now());
-    group
-        .leadership()
-        .filter(lead -> !node.absences.contains(node.self()))
-        .ifPresent(
-            lead ->
-                node.send(
-                    member,
-                    new MemberMessage.AwayReply(
-                        group.replica.arc,
-                        group.replica.generation(),
-                        group.replica.term(),
-                        lead.canSpare(member))));
+    Optional<Leadership> leading = group.leadership();
+    if (leading.isPresent() && !node.absences.contains(node.self())) {
+      boolean spared = leading.get().canSpare(member);
+      node.send(
+          member,
+          new MemberMessage.AwayReply(replica.arc, replica.generation(), replica.term(), spared));
+    }
   }
 
   /** Treats any other message, long after a notice, as a return. */
@@ -79,11 +78,7 @@ public final class AbsenceNotices {
 
   /** Announces an absence of this length to all members; zero announces the return. */
   public void announce(Duration duration) {
-    for (Peer member : group.replica.configuration().members()) {
-      if (!node.isSelf(member)) {
-        send(member, node.self(), duration);
-      }
-    }
+    node.sendToOthers(replica.configuration().members(), away(node.self(), duration));
   }
 
   /** Forwards the known absences to a new leader, which may have missed them. */
@@ -91,22 +86,16 @@ public final class AbsenceNotices {
     if (node.absences.isEmpty()) {
       return;
     }
-    for (Peer member : group.replica.configuration().members()) {
+    for (Peer member : replica.configuration().members()) {
       Optional<Duration> left = node.absences.remaining(member, node.world.now());
       if (!node.isSelf(member) && !Configuration.same(member, leader)) {
-        left.ifPresent(duration -> send(leader, member, duration));
+        left.ifPresent(duration -> node.send(leader, away(member, duration)));
       }
     }
   }
 
-  private void send(Peer to, Peer member, Duration duration) {
-    node.send(
-        to,
-        new MemberMessage.Away(
-            group.replica.arc,
-            group.replica.generation(),
-            group.replica.term(),
-            member,
-            duration.toMillis()));
+  private MemberMessage away(Peer member, Duration duration) {
+    return new MemberMessage.Away(
+        replica.arc, replica.generation(), replica.term(), member, duration.toMillis());
   }
 }

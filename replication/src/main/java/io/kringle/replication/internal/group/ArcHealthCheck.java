@@ -11,7 +11,10 @@ import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.RingView;
+import io.kringle.ring.placement.Zones;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Computes the health and status of a replica group, from this node's point of view. */
@@ -40,18 +43,12 @@ public final class ArcHealthCheck {
   }
 
   /** Returns the lag of each member; empty except at the leader. */
-  static List<ArcStatus.Lag> lags(RaftGroup group) {
-    List<ArcStatus.Lag> lags = new ArrayList<>();
-    for (Peer peer : group.replica.configuration().members()) {
-      group
-          .leadership()
-          .flatMap(lead -> lead.progress(peer))
-          .ifPresent(
-              progress ->
-                  lags.add(
-                      new ArcStatus.Lag(peer.id(), group.replica.log.last() - progress.match())));
-    }
-    return lags;
+  private static List<ArcStatus.Lag> lags(RaftGroup group) {
+    long last = group.replica.log.last();
+    return group.replica.configuration().members().stream()
+        .flatMap(peer -> group.leadership().flatMap(lead -> lead.progress(peer)).stream())
+        .map(progress -> new ArcStatus.Lag(progress.peer().id(), last - progress.match()))
+        .toList();
   }
 
   public static ArcStatus status(RaftGroup group) {
@@ -70,6 +67,27 @@ public final class ArcHealthCheck {
         of(group),
         replica.configurations.applied().generation(),
         replica.epochs());
+  }
+
+  /**
+   * Returns the zones whose loss would leave an arc without a majority, if this node leads it. It
+   * omits what an operator has chosen or cannot change: a ring in a single zone, a group too small
+   * to lose any one node, and a group whose members are changing.
+   */
+  static List<String> criticalZones(RaftGroup group) {
+    RingView ring = group.replica.node.ring;
+    Configuration now = group.replica.configuration();
+    if (!group.replica.isLeader()
+        || now.members().size() > group.replica.node.config.replicas()
+        || Zones.countNear(ring) == 1) {
+      return List.of();
+    }
+    List<String> zones = now.voters().stream().map(ring::zoneOf).toList();
+    int tolerated = Math.max(1, zones.size() - now.majority());
+    return zones.stream()
+        .distinct()
+        .filter(zone -> Collections.frequency(zones, zone) > tolerated)
+        .toList();
   }
 
   private ArcHealth verdict() {

@@ -4,6 +4,7 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.internal.MemberLiveness;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class Availability {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
   private final RaftGroup group;
+  private final Replica replica;
   private final ReplicationContext node;
   private boolean unavailable = true;
   private long since;
@@ -32,7 +34,8 @@ public final class Availability {
 
   Availability(RaftGroup group) {
     this.group = group;
-    this.node = group.replica.node;
+    this.replica = group.replica;
+    this.node = replica.node;
     this.since = node.world.now();
     this.probedAt = since;
   }
@@ -44,22 +47,21 @@ public final class Availability {
     }
     if (served && reported) {
       reported = false;
-      node.world.report(group.replica.event("arc-available").with("after", seconds()));
+      node.world.report(replica.event("arc-available").with("after", seconds()));
     }
     unavailable = !served;
     if (unavailable
         && !reported
-        && !group.replica.isBroken()
+        && !replica.isBroken()
         && duration().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
       reported = true;
       List<Peer> there =
-          group.replica.configuration().voters().stream().filter(this::isReachable).toList();
+          replica.configuration().voters().stream().filter(this::isReachable).toList();
       node.world.report(
-          group
-              .replica
+          replica
               .event("arc-unavailable")
               .with("for", seconds())
-              .with("members", group.replica.configuration().voters())
+              .with("members", replica.configuration().voters())
               .with("reached", there));
     }
   }
@@ -80,16 +82,12 @@ public final class Availability {
     probedAt = node.world.now();
     Optional<Leadership> lead = group.leadership();
     if (lead.isPresent()) {
-      for (Peer voter : group.replica.configuration().voters()) {
+      for (Peer voter : replica.configuration().voters()) {
         if (!node.liveness.isWatched(voter) && node.liveness.isReachable(voter)) {
           lead.get().probe(voter);
         }
       }
-    } else if (group
-        .replica
-        .leader()
-        .filter(leader -> !node.liveness.isWatched(leader))
-        .isPresent()) {
+    } else if (replica.leader().filter(leader -> !node.liveness.isWatched(leader)).isPresent()) {
       group.election.pingLeader();
     }
   }
@@ -97,19 +95,18 @@ public final class Availability {
   /** Returns the outage, if any. A broken replica reports none, as it knows nothing. */
   public Optional<UnavailableArc> report() {
     check();
-    if (!unavailable || group.replica.isBroken()) {
+    if (!unavailable || replica.isBroken()) {
       return Optional.empty();
     }
     List<UnavailableArc.Member> members =
-        group.replica.configuration().voters().stream()
+        replica.configuration().voters().stream()
             .map(voter -> new UnavailableArc.Member(voter, isReachable(voter), isBarred(voter)))
             .toList();
-    return Optional.of(
-        new UnavailableArc(group.replica.arc, group.replica.range(), duration(), members));
+    return Optional.of(new UnavailableArc(replica.arc, replica.range(), duration(), members));
   }
 
   boolean isServed() {
-    return isLed() && countReachable() >= group.replica.configuration().majority();
+    return isLed() && countReachable() >= replica.configuration().majority();
   }
 
   /**
@@ -121,21 +118,20 @@ public final class Availability {
     if (lead.isPresent()) {
       return lead.get().isSettled();
     }
-    return group.replica.leader().filter(this::isReachable).isPresent()
-        && (group.replica.isInstalling()
-            || group.replica.log.termAt(group.replica.commit()) == group.replica.term());
+    return replica.leader().filter(this::isReachable).isPresent()
+        && (replica.isInstalling() || replica.log.termAt(replica.commit()) == replica.term());
   }
 
   /** Counts the voters that are reachable and may vote. */
   long countReachable() {
-    return group.replica.configuration().voters().stream()
+    return replica.configuration().voters().stream()
         .filter(voter -> isReachable(voter) && !isBarred(voter))
         .count();
   }
 
   /** Whether a voter may not vote, because its disk has lost writes. */
   boolean isBarred(Peer voter) {
-    return node.doubtedMembers.isBarred(voter, group.replica.configuration());
+    return node.doubtedMembers.isBarred(voter, replica.configuration());
   }
 
   /** Whether a member is reachable. If the ring does not monitor it, the leader knows best. */

@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
@@ -83,7 +84,7 @@ public final class Decommission {
     deadline = node.world.now() + within.toNanos();
     if (groups.isEmpty()) {
       // A leader may have added this node as a learner already, and would expect it back.
-      announceToOtherLeaves();
+      announceToAll();
     }
     poll();
   }
@@ -103,6 +104,10 @@ public final class Decommission {
     callback.ifPresent(each -> each.accept(result));
   }
 
+  private void refuse(String reason) {
+    end(Result.failed(Failure.Kind.REFUSED, reason));
+  }
+
   private void poll() {
     if (!isInFlight()) {
       return;
@@ -113,27 +118,20 @@ public final class Decommission {
     boolean alone = node.ring.leafSet().peers().isEmpty();
     Optional<String> tooFew = forced ? Optional.empty() : tooFew(this::staysLonger);
     if (!isStopping && !node.setAside.ranges().isEmpty()) {
-      end(
-          Result.failed(
-              Failure.Kind.REFUSED,
-              "Cannot leave: this node has set data aside, of which it may have the only copy. Save"
-                  + " it and discard it, as 'kringle status' describes."));
+      refuse(
+          "Cannot leave: this node has set data aside, of which it may have the only copy. Save"
+              + " it and discard it, as 'kringle status' describes.");
     } else if (groups.isEmpty()) {
       end(Result.ok(0));
     } else if (alone && groups.values().stream().allMatch(this::isOnlyMember)) {
-      end(
-          Result.failed(
-              Failure.Kind.REFUSED,
-              "Cannot leave: this is the only node, so all records would be lost. Add a node, or"
-                  + " stop this one instead."));
+      refuse(
+          "Cannot leave: this is the only node, so all records would be lost. Add a node, or"
+              + " stop this one instead.");
     } else if (tooFew.isPresent()) {
-      end(
-          Result.failed(
-              Failure.Kind.REFUSED,
-              "Cannot leave: " + tooFew.get() + ". Add a node or use --force."));
+      refuse("Cannot leave: " + tooFew.get() + ". Add a node or use --force.");
     } else if (isStopping && !canHandOver() && !awaitsSilentVoter()) {
       announceToAll();
-      end(Result.failed(Failure.Kind.REFUSED, "no other node can take the replicas over"));
+      refuse("no other node can take the replicas over");
     } else if (node.world.now() >= deadline) {
       end(
           Result.failed(
@@ -170,33 +168,18 @@ public final class Decommission {
             .anyMatch(voter -> !node.isPresent(voter) && !node.isDeparting(voter));
   }
 
-  private void announceToAll() {
-    groups.values().forEach(this::announce);
-    announceToOtherLeaves();
-  }
-
-  /** Notifies every member, as any of them may lead next. */
-  private void announce(RaftGroup group) {
-    for (Peer member : group.replica.configuration().members()) {
-      if (!node.isSelf(member)) {
-        node.send(
-            member,
-            new MemberMessage.Leave(
-                group.replica.arc, group.replica.generation(), group.replica.term()));
-      }
-    }
-  }
-
   /**
-   * Notifies the leaves that share no group with this node, or no longer do. They would otherwise
-   * add it to the arcs that they lead.
+   * Notifies every member, as any of them may lead next. The leaves that share no group with this
+   * node, or no longer do, would otherwise add it to the arcs that they lead.
    */
-  private void announceToOtherLeaves() {
-    for (Peer leaf : node.ring.leafSet().peers()) {
-      if (!node.replicas.isGroupMember(leaf.id(), leaf.incarnation())) {
-        node.send(leaf, new MemberMessage.Leave(MemberMessage.NO_ARC, 0, 0));
-      }
+  private void announceToAll() {
+    for (RaftGroup group : groups.values()) {
+      Replica replica = group.replica;
+      node.sendToOthers(
+          replica.configuration().members(),
+          new MemberMessage.Leave(replica.arc, replica.generation(), replica.term()));
     }
+    node.sendToOtherLeaves(new MemberMessage.Leave(MemberMessage.NO_ARC, 0, 0));
   }
 
   /** Lists the reasons why arcs would have too few replicas, or could not be handed over. */

@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.common.Timer;
 import io.kringle.replication.internal.DoubtedMembers;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,16 +47,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Voters that have not replied by then may have been replaced. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final long MIN_RETRY_MILLIS = 300;
-  private static final long MAX_RETRY_MILLIS = 2_000;
-
   /** After this time a node in doubt continues, though nodes with the lost writes may return. */
   private static final Duration MAX_DOUBT = Duration.ofMinutes(5);
 
   /** Beyond this number, the oldest held message is dropped. */
   private static final int MAX_HELD = 1_024;
-
-  private static final Timer NONE = () -> {};
 
   private final ReplicationContext node;
   private final Collection<RaftGroup> groups;
@@ -75,11 +67,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private long start;
   private long startedAt;
 
-  /**
-   * The voters of this node's groups, and while in doubt also their leaders. Each incarnation
-   * counts separately, as groups may have different ones.
-   */
-  private final Map<Incarnation, Witness> witnesses = new LinkedHashMap<>();
+  final DiskWitnesses witnesses;
 
   /** The arcs from before the start in which too few voters have replied. */
   private final Set<Long> closed = new TreeSet<>();
@@ -96,28 +84,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private Optional<Long> doubtedAt = Optional.empty();
   private boolean lossAccepted;
   private boolean over;
-  private Timer timer = NONE;
-  private long timeout = MIN_RETRY_MILLIS;
-
-  record Incarnation(Id id, long incarnation) {
-    static Incarnation of(Peer peer) {
-      return new Incarnation(peer.id(), peer.incarnation());
-    }
-  }
 
   private record Held(Peer member, ReplicationMessage.Promise promise) {}
-
-  /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
-  private record Witness(
-      Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
-    boolean hasReplied() {
-      return answer.isPresent();
-    }
-
-    boolean is(DiskIntegrity integrity) {
-      return answer.filter(integrity::equals).isPresent();
-    }
-  }
 
   public DiskCheck(
       ReplicationContext node,
@@ -126,6 +94,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     this.node = node;
     this.groups = groups;
     this.later = later;
+    this.witnesses = new DiskWitnesses(node, this::notice, this::queryAll);
   }
 
   public void onOutdated(Consumer<String> listener) {
@@ -157,45 +126,17 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     evaluate();
   }
 
-  // Queries.
+  private DiskMessage notice() {
+    return new DiskMessage.RestartNotice(bootId, start, lossAccepted, isInDoubt());
+  }
 
   private void queryAll() {
-    timer.cancel();
-    timer = NONE;
-    witnesses.values().removeIf(each -> !isGroupMember(each.peer()));
+    witnesses.beginRound(this::isGroupMember);
     if (isInDoubt()) {
-      voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(this::witness);
+      voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(witnesses::add);
     }
-    for (Witness each : List.copyOf(witnesses.values())) {
-      if (!each.hasReplied() || isInDoubt()) {
-        query(each);
-      }
-    }
+    witnesses.queryAll(isInDoubt());
     evaluate();
-  }
-
-  private void query(Witness witness) {
-    node.transmit(
-        witness.peer(), new DiskMessage.RestartNotice(bootId, start, lossAccepted, isInDoubt()));
-    if (timer == NONE) {
-      timer = node.world.after(Duration.ofMillis(timeout), this::queryAll);
-      timeout = Math.min(MAX_RETRY_MILLIS, 2 * timeout);
-    }
-  }
-
-  /** Returns the other voters, and queries all new ones concurrently. */
-  private List<Witness> others(Configuration group) {
-    return group.voters().stream().filter(voter -> !node.isSelf(voter)).map(this::witness).toList();
-  }
-
-  private Witness witness(Peer peer) {
-    Witness found = witnesses.get(Incarnation.of(peer));
-    if (found == null) {
-      found = new Witness(peer, node.world.now(), Optional.empty(), List.of());
-      witnesses.put(Incarnation.of(peer), found);
-      query(found);
-    }
-    return found;
   }
 
   // Promises.
@@ -229,7 +170,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Whether the arc has at most two voters, and the other one has replied. */
   private boolean isOfPair(long arc) {
     return pair(arc, node.self())
-        .filter(group -> hasMajority(group.replica.configuration()))
+        .filter(group -> witnesses.hasMajority(group.replica.configuration()))
         .isPresent();
   }
 
@@ -275,14 +216,6 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
 
   // Replies.
 
-  /** Asks a peer that has just restarted again, unless it has replied. */
-  void queryAgain(Peer peer) {
-    Witness witness = witnesses.get(Incarnation.of(peer));
-    if (witness != null && !witness.hasReplied()) {
-      query(witness);
-    }
-  }
-
   /**
    * Handles a reply with this node's highest known sequence number. Only group members and queried
    * nodes can cast doubt on a disk that holds replicas: a reply counts wholly or not at all.
@@ -291,11 +224,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     if (message.bootId() != bootId) {
       return;
     }
-    witnesses.computeIfPresent(
-        Incarnation.of(from),
-        (name, old) ->
-            new Witness(old.peer(), old.sentAt(), Optional.of(message.disk()), message.sparing()));
-    if (witnesses.containsKey(Incarnation.of(from)) || isGroupMember(from) || groups.isEmpty()) {
+    if (witnesses.replied(from, message) || isGroupMember(from) || groups.isEmpty()) {
       if (message.sequence() > start && lossAccepted) {
         node.transmit(from, new DiskMessage.RestartNotice(bootId, start, true, false));
       } else if (message.sequence() > known) {
@@ -306,7 +235,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   private boolean isGroupMember(Peer peer) {
-    return node.replicas.isGroupMember(peer.id(), peer.incarnation())
+    return node.isGroupMember(peer)
         || groups.stream()
             .flatMap(group -> later.apply(group).stream())
             .anyMatch(configuration -> configuration.votes(peer));
@@ -348,7 +277,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return node.world.now() >= until
         || groups.stream()
             .filter(group -> group.replica.arc == arc)
-            .allMatch(group -> haveAllReplied(group.replica.configuration()));
+            .allMatch(group -> witnesses.haveAllReplied(group.replica.configuration()));
   }
 
   /**
@@ -357,26 +286,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
    */
   private boolean isOpen(RaftGroup group, boolean isLate) {
     boolean isEnough =
-        hasMajority(group.replica.configuration())
-            || ChangeRollback.ofCandidate(group.replica).filter(this::hasMajority).isPresent();
-    return (isEnough || later.apply(group).stream().anyMatch(this::isHeard))
-        && (isLate || haveAllReplied(group.replica.configuration()));
-  }
-
-  /** Whether a majority has replied, and the rest have timed out. */
-  private boolean isHeard(Configuration group) {
-    long askedBy = node.world.now() - GRACE_PERIOD.toNanos();
-    return hasMajority(group)
-        && others(group).stream().allMatch(each -> each.hasReplied() || each.sentAt() <= askedBy);
-  }
-
-  private boolean haveAllReplied(Configuration group) {
-    return others(group).stream().allMatch(Witness::hasReplied);
-  }
-
-  private boolean hasMajority(Configuration group) {
-    int own = group.votes(node.self()) ? 1 : 0;
-    return others(group).stream().filter(Witness::hasReplied).count() + own >= group.majority();
+        witnesses.hasMajority(group.replica.configuration())
+            || ChangeRollback.ofCandidate(group.replica).filter(witnesses::hasMajority).isPresent();
+    return (isEnough
+            || later.apply(group).stream().anyMatch(each -> witnesses.isHeard(each, GRACE_PERIOD)))
+        && (isLate || witnesses.haveAllReplied(group.replica.configuration()));
   }
 
   private void decide() {
@@ -388,7 +302,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
       queryAll();
     } else if (isMajorityLeft()) {
       over = true;
-      timer.cancel();
+      witnesses.stop();
       outdated.accept(reason());
     } else if (node.world.now() - doubtedAt.get() >= MAX_DOUBT.toNanos() || isIrreplaceable()) {
       acceptLoss();
@@ -403,21 +317,13 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return voting()
         .allMatch(
             group ->
-                isSparedByLeader(group)
+                witnesses.canSpare(group.replica.arc)
                     || isValid(List.of(group.replica.configuration()))
                     || isValid(later.apply(group)));
   }
 
   private boolean isValid(List<Configuration> configurations) {
-    return !configurations.isEmpty()
-        && configurations.stream()
-            .allMatch(group -> isMajority(group, witness -> witness.is(DiskIntegrity.SOUND)));
-  }
-
-  private boolean isSparedByLeader(RaftGroup group) {
-    return witnesses.values().stream()
-        .anyMatch(
-            each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(group.replica.arc));
+    return !configurations.isEmpty() && configurations.stream().allMatch(witnesses::areSound);
   }
 
   /** Returns the leader, or else the arc's owner, as an idle leader sends nothing. */
@@ -436,17 +342,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
             .map(group -> group.replica.configuration())
             .filter(group -> group.voters().size() > DoubtedMembers.PAIR)
             .toList();
-    return larger.isEmpty()
-        || !larger.stream()
-            .allMatch(group -> isMajority(group, witness -> !witness.is(DiskIntegrity.DOUBTED)));
+    return larger.isEmpty() || !larger.stream().allMatch(witnesses::mayBeSound);
   }
 
   private Stream<RaftGroup> voting() {
     return groups.stream().filter(group -> group.replica.configuration().votes(node.self()));
-  }
-
-  private boolean isMajority(Configuration group, Predicate<Witness> kind) {
-    return others(group).stream().filter(kind).count() >= group.majority();
   }
 
   /** Accepts the disk as it is, because an operator has recovered an arc from it. */
@@ -464,7 +364,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         reason());
     lossAccepted = true;
     node.memberDisks.setOwnDoubt(Optional.empty(), node.storage);
-    witnesses.values().forEach(this::query);
+    witnesses.queryAll(true);
     evaluate();
   }
 }

@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Parallel;
+import io.kringle.common.Result;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.BackupMessage;
@@ -10,10 +12,10 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,26 +45,15 @@ public final class EmptyArcs {
    * Asks the neighbours first: one of them may have owned the id a moment ago, and created the arc.
    */
   public void create(BackupMessage.CreateEmpty request, Consumer<ClientMessage.Reply> reply) {
-    List<Peer> neighbours = node.ring.leafSet().peers();
-    if (neighbours.isEmpty()) {
-      decide(request, false, reply);
-    }
-    List<Boolean> hasReplica = new ArrayList<>();
-    for (Peer peer : neighbours) {
-      node.routing.ask(
-          peer,
-          new ClientMessage.ConfigurationRequest(request.arc(), request.range().from()),
-          ONCE,
-          result -> {
-            hasReplica.add(
-                result.fold(
-                    answer -> answer instanceof ClientMessage.ConfigurationReply,
-                    failure -> false));
-            if (hasReplica.size() == neighbours.size()) {
-              decide(request, hasReplica.contains(true), reply);
-            }
-          });
-    }
+    Message query = new ClientMessage.ConfigurationRequest(request.arc(), request.range().from());
+    Parallel.<Peer, Result<Message>>forEach(
+        node.ring.leafSet().peers(),
+        (peer, done) -> node.routing.ask(peer, query, ONCE, done),
+        results -> decide(request, results.stream().anyMatch(EmptyArcs::hasReplica), reply));
+  }
+
+  private static boolean hasReplica(Result<Message> result) {
+    return result.fold(ClientMessage.ConfigurationReply.class::isInstance, failure -> false);
   }
 
   private void decide(

@@ -12,7 +12,7 @@ public final class FinalCheckpoint {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Runnable done;
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
   private int unsaved;
 
   private FinalCheckpoint(Runnable done, int unsaved) {

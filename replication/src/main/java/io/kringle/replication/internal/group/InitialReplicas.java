@@ -4,7 +4,6 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.Neighbourhood;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -58,9 +57,8 @@ public final class InitialReplicas {
     }
     boolean isDue = isNew && node.world.now() - outsideAt > ANNOUNCE_AFTER_NANOS;
     if (!isComplete() && isDue && lacksReplicas()) {
-      for (Peer leaf : node.ring.leafSet().peers()) {
-        node.send(leaf, new MemberMessage.Newcomer(MemberMessage.NO_ARC, 0, 0));
-      }
+      node.sendToOthers(
+          node.ring.leafSet().peers(), new MemberMessage.Newcomer(MemberMessage.NO_ARC, 0, 0));
     }
   }
 

@@ -4,7 +4,6 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.ring.Peer;
 import java.time.Duration;
 
 /**
@@ -103,18 +102,10 @@ final class MergeAttempt {
   }
 
   private boolean allVotersCaughtUp() {
-    for (Peer voter : right.replica.configuration().voters()) {
-      boolean hasAll =
-          node.isSelf(voter)
-              || leading(right)
-                  .progress(voter)
-                  .filter(progress -> progress.knowsCommitted(prepared))
-                  .isPresent();
-      if (!hasAll) {
-        return false;
-      }
-    }
-    return true;
+    return right.replica.configuration().voters().stream()
+        .filter(voter -> !node.isSelf(voter))
+        .map(leading(right)::progress)
+        .allMatch(progress -> progress.filter(it -> it.knowsCommitted(prepared)).isPresent());
   }
 
   /** Whether the left arc still allows the merge. */

@@ -23,7 +23,7 @@ public final class PeerDiskCheck {
   /** The two-voter arcs in which a member is trusted although its disk has lost writes. */
   private final Set<Relied> relied = new LinkedHashSet<>();
 
-  private record Relied(DiskCheck.Incarnation member, long bootId, long arc) {}
+  private record Relied(DiskWitnesses.Incarnation member, long bootId, long arc) {}
 
   public PeerDiskCheck(ReplicationContext node, Collection<RaftGroup> groups, DiskCheck own) {
     this.node = node;
@@ -52,7 +52,7 @@ public final class PeerDiskCheck {
 
   /** Trusts a member from now on, but forgets its earlier log. */
   private void rely(RaftGroup pair, Peer member, long peerBootId) {
-    Relied now = new Relied(DiskCheck.Incarnation.of(member), peerBootId, pair.replica.arc);
+    Relied now = new Relied(DiskWitnesses.Incarnation.of(member), peerBootId, pair.replica.arc);
     if (!relied.contains(now)) {
       relied.removeIf(each -> each.bootId() != peerBootId && each.member().equals(now.member()));
       relied.removeIf(
@@ -86,6 +86,6 @@ public final class PeerDiskCheck {
     }
     node.doubtedMembers.onReport(from, message.doubted());
     reply(from, message.bootId(), lost);
-    own.queryAgain(from);
+    own.witnesses.queryAgain(from);
   }
 }

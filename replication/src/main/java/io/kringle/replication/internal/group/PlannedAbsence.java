@@ -98,13 +98,8 @@ public final class PlannedAbsence {
     announcedAt = node.world.now();
     Duration keepPlace = node.config.stop().keepPlace();
     groups.values().forEach(group -> group.absenceNotices.announce(keepPlace));
-    for (Peer leaf : node.ring.leafSet().peers()) {
-      if (!node.replicas.isGroupMember(leaf.id(), leaf.incarnation())) {
-        node.send(
-            leaf,
-            new MemberMessage.Away(MemberMessage.NO_ARC, 0, 0, node.self(), keepPlace.toMillis()));
-      }
-    }
+    node.sendToOtherLeaves(
+        new MemberMessage.Away(MemberMessage.NO_ARC, 0, 0, node.self(), keepPlace.toMillis()));
   }
 
   /** Whether the stop must wait for this group. */
@@ -141,18 +136,6 @@ public final class PlannedAbsence {
     return node.world.now() - since;
   }
 
-  /** Whether the other live voters are no majority, and no learner can help. */
-  private boolean lacksQuorum(RaftGroup group) {
-    Configuration now = group.replica.configuration();
-    return now.learners().isEmpty() && countOtherVoters(group) < now.majority();
-  }
-
-  private long countOtherVoters(RaftGroup group) {
-    return group.replica.configuration().voters().stream()
-        .filter(voter -> !node.isSelf(voter) && node.stays(voter))
-        .count();
-  }
-
   /**
    * Whether a complete group of one or two would lack a majority without this node. Such a group
    * needs a membership change to continue.
@@ -160,11 +143,16 @@ public final class PlannedAbsence {
   public boolean isTooFew() {
     return !node.ring.leafSet().peers().isEmpty()
         && groups.values().stream()
-            .filter(group -> group.replica.configuration().votes(node.self()))
-            .anyMatch(group -> lacksQuorum(group) && isComplete(group));
+            .map(group -> group.replica.configuration())
+            .anyMatch(this::isTooFew);
   }
 
-  private boolean isComplete(RaftGroup group) {
-    return countOtherVoters(group) == group.replica.configuration().voters().size() - 1;
+  /** Whether all other voters stay but are no majority, and no learner can help. */
+  private boolean isTooFew(Configuration now) {
+    long others = node.countOthersStaying(now);
+    return now.votes(node.self())
+        && now.learners().isEmpty()
+        && others < now.majority()
+        && others == now.voters().size() - 1;
   }
 }

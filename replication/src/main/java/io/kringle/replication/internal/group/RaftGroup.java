@@ -4,7 +4,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Election;
 import io.kringle.replication.internal.consensus.Follower;
-import io.kringle.replication.internal.consensus.FormerMembers;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.MessageDispatcher;
@@ -36,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /**
  * The Raft server of one arc on this node (Ongaro, Ousterhout 2014). It connects the state ({@link
@@ -101,7 +99,7 @@ public final class RaftGroup implements RoleTransitions {
         (from, audited) -> audited(from, audited.round(), audited.digests()));
     inbox.on(
         MemberMessage.StaleCheck.class,
-        (from, check) -> FormerMembers.notifyRemoved(replica, from, check.generation()));
+        (from, check) -> replica.notifyRemoved(from, check.generation()));
     inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
     inbox.on(
         MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
@@ -401,8 +399,8 @@ public final class RaftGroup implements RoleTransitions {
    */
   public boolean holdsData() {
     return replica.node.storage.count(replica.range()) > 0
-        || LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
-            .mapToObj(replica.log::entry)
+        || replica
+            .unapplied()
             .anyMatch(entry -> !(entry instanceof Entry.Noop || entry.isChange()));
   }
 

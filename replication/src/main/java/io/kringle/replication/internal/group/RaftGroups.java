@@ -94,7 +94,7 @@ public final class RaftGroups {
   /** Returns the zones whose loss would make an arc led here unavailable, sorted. */
   public List<String> criticalZones() {
     return all().stream()
-        .flatMap(group -> ZoneRisk.of(group).stream())
+        .flatMap(group -> ArcHealthCheck.criticalZones(group).stream())
         .distinct()
         .sorted()
         .toList();

@@ -7,6 +7,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
@@ -73,27 +74,26 @@ public final class Recoveries {
 
   /** Surveys the members and all neighbours: the group may have moved on without this replica. */
   private void send(Survey survey, int time) {
-    RaftGroup group = survey.group();
-    List<Peer> all = RecoverySurvey.recipients(group);
-    boolean isComplete = all.stream().allMatch(peer -> survey.answers().containsKey(peer.id()));
-    if (isComplete || time > MAX_ATTEMPTS) {
+    Replica replica = survey.group().replica;
+    List<Peer> silent =
+        RecoverySurvey.recipients(survey.group()).stream()
+            .filter(peer -> !survey.answers().containsKey(peer.id()))
+            .toList();
+    if (silent.isEmpty() || time > MAX_ATTEMPTS) {
       inFlight = Optional.empty();
       decide(survey);
       return;
     }
-    for (Peer peer : all) {
-      if (!survey.answers().containsKey(peer.id())) {
-        node.send(
-            peer,
-            new RecoveryMessage.Survey(
-                group.replica.arc,
-                group.replica.generation(),
-                group.replica.term(),
-                survey.number(),
-                group.replica.range().from(),
-                group.replica.range().to()));
-      }
-    }
+    Arc range = replica.range();
+    node.sendToOthers(
+        silent,
+        new RecoveryMessage.Survey(
+            replica.arc,
+            replica.generation(),
+            replica.term(),
+            survey.number(),
+            range.from(),
+            range.to()));
     node.world.after(RETRY_INTERVAL, () -> send(survey, time + 1));
   }
 
@@ -102,7 +102,10 @@ public final class Recoveries {
     if (message instanceof RecoveryMessage.Survey survey) {
       onSurvey(from, survey);
     } else if (message instanceof RecoveryMessage.SurveyReply reply) {
-      onSurveyReply(from, reply);
+      RecoverySurvey.Response answer = new RecoverySurvey.Response(from, reply.replicas());
+      inFlight
+          .filter(survey -> survey.number() == reply.number())
+          .ifPresent(survey -> survey.answers().put(from.id(), answer));
     }
   }
 
@@ -119,26 +122,13 @@ public final class Recoveries {
             survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
   }
 
-  private void onSurveyReply(Peer from, RecoveryMessage.SurveyReply surveyed) {
-    inFlight
-        .filter(survey -> survey.number() == surveyed.number())
-        .ifPresent(
-            survey ->
-                survey
-                    .answers()
-                    .put(from.id(), new RecoverySurvey.Response(from, surveyed.replicas())));
-  }
-
   private void decide(Survey survey) {
     RaftGroup group = survey.group();
     if (groups.get(group.replica.arc) != group) {
-      survey
-          .done()
-          .accept(
-              Result.failed(
-                  Failure.Kind.UNAVAILABLE,
-                  "the recovery was abandoned, because this node's replica of the arc was removed"
-                      + " in the meantime"));
+      String reason =
+          "the recovery was abandoned, because this node's replica of the arc was removed in the"
+              + " meantime";
+      survey.done().accept(Result.failed(Failure.Kind.UNAVAILABLE, reason));
       return;
     }
     Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
@@ -154,6 +144,7 @@ public final class Recoveries {
 
   /** Treats the whole log as committed: no majority is left that could decide otherwise. */
   private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
+    Replica replica = group.replica;
     LOG.warn(
         "Recovering {} from this replica alone, because the majority is lost. Its Raft log ends at"
             + " entry {} of term {}; later writes that only other replicas had are lost. Previous"
@@ -161,9 +152,9 @@ public final class Recoveries {
         group,
         found.lastIndex(),
         found.lastTerm(),
-        group.replica.configuration());
+        replica.configuration());
     group.applyAll();
-    if (!group.replica.isAlive() || group.replica.applied() < group.replica.log.last()) {
+    if (!replica.isAlive() || replica.applied() < replica.log.last()) {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
@@ -173,18 +164,14 @@ public final class Recoveries {
       return;
     }
     Configuration alone =
-        group
-            .replica
-            .configuration()
-            .recovered(group.replica.arc, node.self(), node.world.random());
+        replica.configuration().recovered(replica.arc, node.self(), node.world.random());
     replace(
         group,
-        group.replica.meta().recovered(alone),
+        replica.meta().recovered(alone),
         result -> done.accept(result.map(stored -> found.asRecovered())));
     node.counters.recovered++;
     node.world.report(
-        group
-            .replica
+        replica
             .event("arc-recovered")
             .with("index", found.lastIndex())
             .with("term", found.lastTerm()));

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -39,8 +40,9 @@ public final class RecoveryFencing {
    * sender without a replica has no lineage.
    */
   public boolean isSameLineage(RaftGroup group, Peer from, ReplicationMessage message) {
+    Replica replica = group.replica;
     long theirs = RecoveryFence.lineage(message.generation());
-    long ours = RecoveryFence.lineage(group.replica.generation());
+    long ours = RecoveryFence.lineage(replica.generation());
     if (message.generation() == 0 || theirs == ours) {
       return true;
     }
@@ -50,10 +52,10 @@ public final class RecoveryFencing {
       node.send(
           from,
           new MemberMessage.StaleCheck(
-              group.replica.arc,
-              group.replica.generation(),
-              group.replica.term(),
-              Optional.of(group.replica.range().from())));
+              replica.arc,
+              replica.generation(),
+              replica.term(),
+              Optional.of(replica.range().from())));
     }
     return false;
   }
@@ -74,30 +76,22 @@ public final class RecoveryFencing {
     }
   }
 
+  private static Optional<RecoveryFence> fence(RaftGroup group) {
+    return group.replica.configuration().fence();
+  }
+
   private static boolean hasEmptied(RaftGroup group, long generation) {
-    return group
-        .replica
-        .configuration()
-        .fence()
-        .filter(fence -> fence.hasEmptied(generation))
-        .isPresent();
+    return fence(group).filter(fence -> fence.hasEmptied(generation)).isPresent();
   }
 
   private void announce(RaftGroup group, Peer other) {
-    group
-        .replica
-        .configuration()
-        .fence()
-        .ifPresent(
+    Replica replica = group.replica;
+    fence(group)
+        .map(
             fence ->
-                node.send(
-                    other,
-                    new RecoveryMessage.Recovered(
-                        group.replica.arc,
-                        fence.generation(),
-                        group.replica.term(),
-                        fence,
-                        group.replica.splits.all())));
+                new RecoveryMessage.Recovered(
+                    replica.arc, fence.generation(), replica.term(), fence, replica.splits.all()))
+        .ifPresent(recovered -> node.send(other, recovered));
   }
 
   /** Repeats the fence to the former members of recovered arcs, which may return at any time. */
@@ -105,8 +99,7 @@ public final class RecoveryFencing {
     announcedAt.keySet().retainAll(groups.keySet());
     long now = node.world.now();
     for (RaftGroup group : groups.values()) {
-      Optional<RecoveryFence> fence =
-          group.replica.configuration().fence().filter(each -> group.replica.isLeader());
+      Optional<RecoveryFence> fence = fence(group).filter(each -> group.replica.isLeader());
       if (fence.isPresent() && hasEmptied(group, 0)) {
         // An old replica would keep a learner from accepting its snapshot.
         group.replica.configuration().learners().forEach(each -> announce(group, each));
@@ -128,10 +121,7 @@ public final class RecoveryFencing {
   /** Sends the fence immediately to a node that has joined the ring, and may be a former member. */
   public void arrived(Peer peer) {
     for (RaftGroup group : groups.values()) {
-      group
-          .replica
-          .configuration()
-          .fence()
+      fence(group)
           .filter(fence -> group.replica.isLeader())
           .filter(fence -> hasEmptied(group, 0) || Configuration.contains(fence.former(), peer))
           .ifPresent(fence -> announce(group, peer));

@@ -77,7 +77,15 @@ public final class ReplicaCreation {
       node.send(
           from,
           new SnapshotMessage.SnapshotStatus(
-              chunk.arc(), 0, chunk.term(), 0, 0, Id.ZERO, Optional.empty(), false));
+              chunk.arc(),
+              0,
+              chunk.term(),
+              0,
+              0,
+              Id.ZERO,
+              Optional.empty(),
+              false,
+              Optional.empty()));
     } else if (message instanceof ElectionMessage.RequestVote) {
       checkThoseLedBy(from);
     } else if (message instanceof MemberMessage.Leave && node.ring.leafSet().contains(from.id())) {
@@ -162,7 +170,18 @@ public final class ReplicaCreation {
     node.send(
         to,
         new LogMessage.AppendReply(
-            arc, 0, term, false, LogMessage.AppendReply.NOTHING, 0, 0, hasSpace, false));
+            arc,
+            0,
+            term,
+            false,
+            LogMessage.AppendReply.NOTHING,
+            0,
+            0,
+            hasSpace,
+            Optional.empty(),
+            false,
+            false,
+            !hasSpace));
   }
 
   private boolean isFree(SnapshotMessage.InstallSnapshot offer) {

@@ -2,7 +2,6 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.FormerMembers;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
@@ -117,7 +116,7 @@ public final class SenderVerification {
     }
     if (message instanceof ElectionMessage.RequestVote request
         && !group.replica.configuration().includes(from)) {
-      FormerMembers.notifyRemoved(group.replica, from, request.generation());
+      group.replica.notifyRemoved(from, request.generation());
     }
     if (isHint(group, message)) {
       verify(group, from, message, () -> received(group, from, message));

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.leading.Neighbourhood;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.Configuration;
@@ -82,24 +83,24 @@ public final class StaleReplicaCheck {
    * now covers the first id, or the unaccounted id.
    */
   private void check(RaftGroup group, long every) {
+    Replica replica = group.replica;
     long now = node.world.now();
-    Checks before = checks.getOrDefault(group.replica.arc, new Checks(0, now - every));
+    Checks before = checks.getOrDefault(replica.arc, new Checks(0, now - every));
     if (now - before.last() < every) {
       return;
     }
-    checks.put(group.replica.arc, new Checks(before.count() + 1, now));
-    @Nullable Id gap = gaps.get(group.replica.arc);
+    checks.put(replica.arc, new Checks(before.count() + 1, now));
+    @Nullable Id gap = gaps.get(replica.arc);
     boolean asksMembers =
         gap == null && (before.count() < MAX_UNANSWERED || before.count() % 2 == 0);
-    Id id = gap == null ? group.replica.range().from() : gap;
+    Id id = gap == null ? replica.range().from() : gap;
     MemberMessage.StaleCheck request =
         new MemberMessage.StaleCheck(
-            group.replica.arc,
-            group.replica.generation(),
-            group.replica.term(),
+            replica.arc,
+            replica.generation(),
+            replica.term(),
             Optional.of(id).filter(any -> !asksMembers));
-    List<Peer> asked = asksMembers ? members(group) : oneNearby();
-    asked.stream().filter(other -> !node.isSelf(other)).forEach(other -> node.send(other, request));
+    node.sendToOthers(asksMembers ? members(group) : oneNearby(), request);
   }
 
   private List<Peer> members(RaftGroup group) {

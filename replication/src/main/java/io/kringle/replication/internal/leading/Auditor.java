@@ -8,6 +8,7 @@ import io.kringle.replication.internal.machine.Digests;
 import io.kringle.replication.internal.transfer.Audit;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class Auditor implements Audit.Judge {
   private final ReplicationContext node;
   private final Leadership leadership;
   private final Map<Id, List<Long>> reports = new TreeMap<>();
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
   private long round;
   private boolean isOpen;
 
@@ -121,27 +122,19 @@ final class Auditor implements Audit.Judge {
   }
 
   private void compare(Digests parts, int part, long own) {
+    Arc range = parts.part(part);
+    RepairMessage mismatch =
+        new RepairMessage.DigestMismatch(
+            replica.arc, replica.generation(), replica.term(), range.from(), range.to());
     reports.forEach(
         (id, digests) -> {
           if (digests.get(part) != own) {
             LOG.warn(
                 "The records of {} in {} differ from those of {}; requesting a repair",
                 id,
-                parts.part(part),
+                range,
                 replica);
-            replica
-                .configuration()
-                .find(id)
-                .ifPresent(
-                    member ->
-                        node.send(
-                            member,
-                            new RepairMessage.DigestMismatch(
-                                replica.arc,
-                                replica.generation(),
-                                replica.term(),
-                                parts.part(part).from(),
-                                parts.part(part).to())));
+            replica.configuration().find(id).ifPresent(member -> node.send(member, mismatch));
           }
         });
   }

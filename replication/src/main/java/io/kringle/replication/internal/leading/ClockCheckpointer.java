@@ -27,7 +27,7 @@ final class ClockCheckpointer {
   private final Replica replica;
   private final Leadership leadership;
   private final BooleanSupplier hasDeadline;
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
 
   ClockCheckpointer(Replica replica, Leadership leadership, BooleanSupplier hasDeadline) {
     this.replica = replica;

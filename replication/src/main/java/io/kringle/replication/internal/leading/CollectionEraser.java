@@ -3,12 +3,10 @@ package io.kringle.replication.internal.leading;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -125,7 +123,7 @@ final class CollectionEraser {
                   collection, it -> it.remainder(collection, replica.recoveries()), List.of()));
       puts.add(new Item(MARKER, Bytes.EMPTY));
       kept = Optional.of(puts.stream().map(Item::key).toList());
-      propose(new Change(puts, List.of()));
+      service.append(collection, puts, List.of());
     }
 
     private void removeBatch(List<String> staying) {
@@ -133,24 +131,11 @@ final class CollectionEraser {
           service.items(collection, cursor, PAGE_BYTES).stream().map(Item::key).toList();
       if (keys.isEmpty()) {
         isEmpty = true;
-        propose(new Change(List.of(), List.of(MARKER)));
+        service.append(collection, List.of(), List.of(MARKER));
       } else {
         cursor = keys.get(keys.size() - 1);
-        propose(new Change(List.of(), keys.stream().filter(k -> !staying.contains(k)).toList()));
-      }
-    }
-
-    /** Reading a corrupt item ends the term. */
-    private void propose(Change change) {
-      if (replica.isLeader()) {
-        replica.append(
-            new Entry.ChangeCollection(
-                replica.term(),
-                collection,
-                change.puts(),
-                change.removed(),
-                replica.clock.now(),
-                false));
+        service.append(
+            collection, List.of(), keys.stream().filter(k -> !staying.contains(k)).toList());
       }
     }
 

@@ -30,13 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /** Serves reads, requests and changes of replicated collections at the Raft leader. */
-final class CollectionService {
+public final class CollectionService {
   private static final int MAX_CACHED_CLOCKS = 4_096;
 
   private final Replica replica;
+  private final Leadership leadership;
   private final Proposals proposals;
   private final RequestSlots slots;
   private final Suspensions suspensions;
@@ -47,6 +47,7 @@ final class CollectionService {
 
   CollectionService(Replica replica, Leadership leadership, Proposals proposals) {
     this.replica = replica;
+    this.leadership = leadership;
     this.proposals = proposals;
     this.slots = new RequestSlots(replica.node.world);
     this.suspensions = new Suspensions(replica, this, slots);
@@ -136,30 +137,23 @@ final class CollectionService {
     }
   }
 
-  // Justification for the broad catch: a defect in one feature must not stop the node.
-  @SuppressWarnings("IllegalCatch")
   private void guard(Id collection, Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException fault) {
-      replica.node.world.contain("the handler of collection " + collection, fault);
-      suspend(collection, fault);
-    }
+    replica.node.collectionHandlers.guard(collection, action, fault -> suspend(collection, fault));
   }
 
   /** A handler may fail after it has read a corrupt item, which has ended the term. */
-  void suspend(Id collection, RuntimeException fault) {
+  public void suspend(Id collection, RuntimeException fault) {
     if (replica.isLeader()) {
       suspensions.suspend(collection, fault);
     }
   }
 
   /** Whether a collection is suspended or being deleted, so that its handler must not use it. */
-  boolean isClosed(Id collection) {
+  public boolean isClosed(Id collection) {
     return suspensions.isSuspended(collection) || eraser.isDeleting(collection);
   }
 
-  List<Suspension> suspensions() {
+  public List<Suspension> suspensions() {
     return suspensions.all();
   }
 
@@ -189,7 +183,7 @@ final class CollectionService {
   }
 
   /** Returns the time of a collection, which continues across a backup and restore. */
-  long time(Id collection) {
+  public long time(Id collection) {
     Long offset = offsets.get(collection);
     if (offset == null) {
       offset = item(collection, BackupRows.CLOCK_KEY).map(BackupRows::offset).orElse(0L);
@@ -203,17 +197,23 @@ final class CollectionService {
     if (items(collection, BackupRows.CLOCK_KEY, 1).isEmpty()
         && replica.isLeader()
         && !hasPendingChange(collection)) {
-      List<String> clock = List.of(BackupRows.CLOCK_KEY);
-      replica.append(
-          new Entry.ChangeCollection(
-              replica.term(), collection, List.of(), clock, replica.clock.now(), false));
+      append(collection, List.of(), List.of(BackupRows.CLOCK_KEY));
       offsets.put(collection, 0L);
     }
   }
 
+  /** Appends a change of the leader's own, unless reading a corrupt item has ended the term. */
+  void append(Id collection, List<ItemCollections.Item> puts, List<String> removed) {
+    if (replica.isLeader()) {
+      long now = replica.clock.now();
+      replica.append(
+          new Entry.ChangeCollection(replica.term(), collection, puts, removed, now, false));
+    }
+  }
+
   boolean hasPendingChange(Id collection) {
-    return LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
-        .mapToObj(replica.log::entry)
+    return replica
+        .unapplied()
         .anyMatch(
             entry ->
                 entry instanceof Entry.ChangeCollection change
@@ -229,8 +229,14 @@ final class CollectionService {
   }
 
   /** Proposes a change, as {@link ItemCollections#change} specifies. */
-  Optional<Failure> change(
+  public Optional<Failure> change(
       OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
+    if (!leadership.mayPropose()) {
+      return refused(
+          Failure.Kind.UNAVAILABLE,
+          "the key's range is moving to another leader or merging with a neighbouring range;"
+              + " retry later");
+    }
     if (isClosed(collection)) {
       return refused(Failure.Kind.UNAVAILABLE, "collection " + collection + " is suspended");
     }
@@ -280,7 +286,7 @@ final class CollectionService {
   }
 
   /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
-  Optional<Bytes> item(Id collection, String key) {
+  public Optional<Bytes> item(Id collection, String key) {
     WriteBuffer.Found<Stored.CollectionItem> found =
         new WriteBuffer(replica.node.storage, replica.node.codec)
             .stored(
@@ -294,7 +300,7 @@ final class CollectionService {
   }
 
   /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
-  List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
+  public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
     ArcStorage.RecordKey position =
         new ArcStorage.RecordKey(collection, StorageKeys.ofCollectionItem(collection, after));
     List<ItemCollections.Item> items = new ArrayList<>();

@@ -22,14 +22,13 @@ final class ExpiryQueue {
   private static final int BATCH_SIZE = 256;
   private static final Duration MAX_WAIT = Duration.ofDays(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final Timer NONE = () -> {};
 
   private final Replica replica;
   private final Leadership leadership;
   private final TreeSet<Due> order =
       new TreeSet<>(Comparator.comparingLong(Due::at).thenComparing(Due::key));
   private final Map<String, Long> dueAt = new HashMap<>();
-  private Timer timer = NONE;
+  private Timer timer = Timer.NONE;
   private long timerAt = Long.MAX_VALUE;
 
   private record Due(long at, String key) {}
@@ -65,7 +64,7 @@ final class ExpiryQueue {
 
   /** Schedules the earliest deadline, but waits at least {@code rest}. */
   private void schedule(Duration rest) {
-    if (order.isEmpty() || (order.first().at() >= timerAt && timer != NONE)) {
+    if (order.isEmpty() || (order.first().at() >= timerAt && timer != Timer.NONE)) {
       return;
     }
     timer.cancel();
@@ -81,7 +80,7 @@ final class ExpiryQueue {
   }
 
   private void run() {
-    timer = NONE;
+    timer = Timer.NONE;
     timerAt = Long.MAX_VALUE;
     boolean mayPropose = leadership.mayPropose();
     long now = replica.clock.now();

@@ -96,7 +96,7 @@ public final class LedgerReader {
     }
     Ledgers.Page oldest = page.build();
     bytes += oldest.items().stream().mapToLong(item -> item.payload().size()).sum();
-    int audience = replica.node.ledgerListeners().audience(ledger);
+    int audience = replica.node.ledgerListeners.audience(ledger);
     return Optional.of(
         new Ledgers.Summary(
             head.first(),

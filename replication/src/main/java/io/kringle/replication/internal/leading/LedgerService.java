@@ -127,7 +127,7 @@ final class LedgerService {
       OpId op, Id id, OpenLedger ledger, long born, Consumer<ClientMessage.Reply> done) {
     Optional<Long> earlier = ledger.sequenceOf(op);
     if (earlier.isPresent()) {
-      int audience = replica.node.ledgerListeners().audience(id);
+      int audience = replica.node.ledgerListeners.audience(id);
       done.accept(new LedgerMessage.Added(earlier.get(), audience, replica.known()));
       return false;
     }
@@ -189,7 +189,7 @@ final class LedgerService {
     byLedger.forEach(
         (ledger, all) -> {
           Optional.ofNullable(open.get(ledger)).ifPresent(known -> all.forEach(known::added));
-          int audience = replica.node.ledgerListeners().onAppended(ledger, flatten(all));
+          int audience = replica.node.ledgerListeners.onAppended(ledger, flatten(all));
           all.forEach(items -> audiences.put(items.index(), audience));
         });
     return audiences;

@@ -79,7 +79,7 @@ final class Proposals {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
-    Optional<StoredState> known = replica.readAhead(id, request.write().key());
+    Optional<StoredState> known = replica.machine.readAhead(id, request.write().key());
     if (known.isEmpty()) {
       replica.damaged(id);
       done.accept(ClientMessage.NotLeader.UNKNOWN);
@@ -140,7 +140,10 @@ final class Proposals {
     operations.forEach(
         (id, done) -> {
           Operation op = new Operation(id, entry.getClass(), target);
-          await(new Proposal(replica.log.last(), share, op, done));
+          Proposal proposal = new Proposal(replica.log.last(), share, op, done);
+          inOrder.add(proposal);
+          byOperation.put(op, proposal);
+          bytes += share;
         });
     return true;
   }
@@ -164,12 +167,6 @@ final class Proposals {
             ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
             : "the replicas of this key have " + replica.node.space().describeLimit();
     return new ClientMessage.OutOfSpace("Write rejected: " + cause + ".");
-  }
-
-  private void await(Proposal proposal) {
-    inOrder.add(proposal);
-    byOperation.put(proposal.op, proposal);
-    bytes += proposal.bytes;
   }
 
   /** Replies to the callers of applied entries; {@code audiences} has the subscriber counts. */
@@ -197,6 +194,6 @@ final class Proposals {
       inOrder.removeFirst().done.accept(new ClientMessage.Dropped());
     }
     byOperation.clear();
-    replica.forgetReadAhead();
+    replica.machine.forgetReadAhead();
   }
 }

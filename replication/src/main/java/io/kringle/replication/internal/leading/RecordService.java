@@ -1,10 +1,6 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
-import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.LogApplier;
@@ -17,12 +13,9 @@ import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -94,6 +87,10 @@ public final class RecordService {
     return restore;
   }
 
+  public CollectionService collections() {
+    return collectionService;
+  }
+
   /** Whether all earlier commits are applied and no restore is running; else nothing is served. */
   public boolean isSettled() {
     return leadership.isSettled() && !restore.isClosed();
@@ -139,19 +136,6 @@ public final class RecordService {
     admit(request.collection(), () -> collectionService.delete(request.collection(), done), done);
   }
 
-  public void suspend(Id collection, RuntimeException fault) {
-    collectionService.suspend(collection, fault);
-  }
-
-  /** Whether a collection is suspended or being deleted. */
-  public boolean isClosed(Id collection) {
-    return collectionService.isClosed(collection);
-  }
-
-  public List<Suspension> suspensions() {
-    return collectionService.suspensions();
-  }
-
   private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
     if (isSettled()) {
       confirm(
@@ -160,18 +144,6 @@ public final class RecordService {
     } else {
       done.accept(new ClientMessage.Dropped());
     }
-  }
-
-  /** Proposes a change for the local handler of a collection. */
-  public Optional<Failure> change(
-      OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
-    return leadership.mayPropose()
-        ? collectionService.change(op, collection, change, done)
-        : Optional.of(
-            Failure.of(
-                Failure.Kind.UNAVAILABLE,
-                "the key's range is moving to another leader or merging with a neighbouring range;"
-                    + " retry later"));
   }
 
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
@@ -232,18 +204,6 @@ public final class RecordService {
   public void describeLedger(
       LedgerMessage.DescribeLedger request, Consumer<ClientMessage.Reply> done) {
     confirm(unlessRestoring(reply -> ledgerService.describe(request.ledger(), reply)), done);
-  }
-
-  public long time(Id collection) {
-    return collectionService.time(collection);
-  }
-
-  public Optional<Bytes> item(Id collection, String key) {
-    return collectionService.item(collection, key);
-  }
-
-  public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
-    return collectionService.items(collection, after, maxBytes);
   }
 
   public void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {

@@ -54,7 +54,7 @@ final class RecordSweeper {
   private final CollectionService collectionService;
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
   private boolean isInFirstPass = true;
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
 
   /** When the last round ended; empty during a round. */
   private OptionalLong idleSince = OptionalLong.empty();
@@ -184,8 +184,7 @@ final class RecordSweeper {
   /** Returns the keys that unapplied entries will change. */
   private Set<String> pendingKeys() {
     Set<String> keys = new HashSet<>();
-    for (long index = replica.applied() + 1; index <= replica.log.last(); index++) {
-      Entry entry = replica.log.entry(index);
+    for (Entry entry : replica.unapplied().toList()) {
       if (entry instanceof Entry.Put put) {
         keys.add(put.write().key());
       } else if (entry instanceof Entry.Expire expire) {

@@ -166,12 +166,9 @@ public final class RestoreService {
         return Optional.of("the key " + Names.abbreviate(each.key()));
       }
     }
-    boolean hasMore =
-        !chunk.isEmpty()
-            && !storage
-                .scan(replica.range(), Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
-                .isEmpty();
-    return hasMore ? Optional.of("many recently deleted keys") : Optional.empty();
+    return replica.isLastChunk(replica.range(), chunk)
+        ? Optional.empty()
+        : Optional.of("many recently deleted keys");
   }
 
   /** Even a command that changes nothing leaves a receipt. */

@@ -16,13 +16,12 @@ import java.util.List;
  */
 public final class VoterLivenessCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Timer NONE = () -> {};
 
   private final ReplicationContext node;
   private final Leadership leadership;
   private List<Peer> called = List.of();
   private long round;
-  private Timer timer = NONE;
+  private Timer timer = Timer.NONE;
 
   VoterLivenessCheck(ReplicationContext node, Leadership leadership) {
     this.node = node;
@@ -62,7 +61,7 @@ public final class VoterLivenessCheck {
 
   void end() {
     timer.cancel();
-    timer = NONE;
+    timer = Timer.NONE;
     called = List.of();
   }
 }

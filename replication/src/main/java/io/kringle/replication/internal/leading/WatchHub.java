@@ -33,7 +33,6 @@ public final class WatchHub {
   private static final int MAX_KEYS = 4_096;
   private static final int MAX_PREFIXES = 256;
   private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
-  private static final Timer NONE = () -> {};
 
   private final Replica replica;
 
@@ -52,7 +51,7 @@ public final class WatchHub {
   private long quietUpTo;
 
   private Arc range;
-  private Timer timer = NONE;
+  private Timer timer = Timer.NONE;
 
   /** Identifies the requests of one sender for keys, or for prefixes. */
   private record Share(Id sender, boolean exact) {}
@@ -126,7 +125,7 @@ public final class WatchHub {
     } else {
       prefixes.add(waiting);
     }
-    if (timer == NONE) {
+    if (timer == Timer.NONE) {
       timer = replica.node.world.after(HOLD, this::onTimeout);
     }
   }
@@ -153,7 +152,7 @@ public final class WatchHub {
   }
 
   private void onTimeout() {
-    timer = NONE;
+    timer = Timer.NONE;
     long now = replica.node.world.now();
     List<Held> due = new ArrayList<>();
     for (Held each : held) {

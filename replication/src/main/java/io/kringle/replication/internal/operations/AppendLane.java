@@ -71,9 +71,15 @@ final class AppendLane {
   }
 
   private void send() {
-    if (!waiting.isEmpty() && !isInFlight) {
-      send(next());
+    if (waiting.isEmpty() || isInFlight) {
+      return;
     }
+    isInFlight = true;
+    List<Waiting> items = next();
+    List<OpId> ops = items.stream().map(Waiting::op).toList();
+    List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
+    ClientMessage add = new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
+    client.execute(ledger, add, items.get(0).deadline(), result -> onReply(items, result));
   }
 
   /** Takes the next batch, of at least one item. */
@@ -91,22 +97,6 @@ final class AppendLane {
       next = waiting.peek();
     }
     return items;
-  }
-
-  private void send(List<Waiting> items) {
-    isInFlight = true;
-    client.execute(
-        ledger, request(items), items.get(0).deadline(), result -> onReply(items, result));
-  }
-
-  private ClientMessage request(List<Waiting> items) {
-    List<OpId> ops = new ArrayList<>(items.size());
-    List<Bytes> payloads = new ArrayList<>(items.size());
-    for (Waiting item : items) {
-      ops.add(item.op());
-      payloads.add(item.payload());
-    }
-    return new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
   }
 
   private void onReply(List<Waiting> items, Result<ClientMessage.Reply> result) {

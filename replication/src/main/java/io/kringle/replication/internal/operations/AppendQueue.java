@@ -44,11 +44,10 @@ final class AppendQueue {
       Duration timeout,
       Consumer<Result<ClientMessage.Reply>> done) {
     if (size >= CAPACITY) {
-      client.later(
+      client.fail(
           done,
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              "too many appends to replicated logs are pending on this node; retry later"));
+          Failure.Kind.OVERLOADED,
+          "too many appends to replicated logs are pending on this node; retry later");
       return;
     }
     size++;

@@ -91,11 +91,11 @@ final class BatchOperation {
     Map<Peer, List<Item>> known = new LinkedHashMap<>();
     List<Item> unknown = new ArrayList<>();
     for (Item item : wanted) {
-      client
-          .known(item.id)
-          .ifPresentOrElse(
-              leader -> known.computeIfAbsent(leader.leader(), none -> new ArrayList<>()).add(item),
-              () -> unknown.add(item));
+      Optional<Peer> leader = client.known(item.id).map(LeaderCache.Known::leader);
+      leader
+          .map(it -> known.computeIfAbsent(it, none -> new ArrayList<>()))
+          .orElse(unknown)
+          .add(item);
     }
     known.forEach(this::send);
     if (!unknown.isEmpty()) {

@@ -12,6 +12,7 @@ import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class ClientOperation extends Deadline {
 
   private final Deque<Peer> hints = new ArrayDeque<>();
   private Optional<Id> unreachable = Optional.empty();
-  private Timer backOff = () -> {};
+  private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
   private int backOffs;
 
@@ -122,7 +123,7 @@ final class ClientOperation extends Deadline {
     if (leader.isPresent() && isNew(leader.get())) {
       send(leader.get());
     } else {
-      locate();
+      locate(Optional.empty());
     }
   }
 
@@ -254,23 +255,17 @@ final class ClientOperation extends Deadline {
     }
   }
 
-  private void locate() {
+  /** Asks a peer for the leader, or without one the owner of the id. */
+  private void locate(Optional<Peer> peer) {
     int mine = ++attempt;
-    node.routing.ask(
-        id,
-        new ClientMessage.Locate(id, unreachable),
-        client.attemptOptions(deadline),
-        result -> located(mine, result));
-  }
-
-  private void locateAt(Peer peer) {
-    asked.add(peer.id());
-    int mine = ++attempt;
-    node.routing.ask(
-        peer,
-        new ClientMessage.Locate(id, unreachable),
-        client.attemptOptions(deadline),
-        result -> located(mine, result));
+    ClientMessage query = new ClientMessage.Locate(id, unreachable);
+    AskOptions options = client.attemptOptions(deadline);
+    if (peer.isPresent()) {
+      asked.add(peer.get().id());
+      node.routing.ask(peer.get(), query, options, result -> located(mine, result));
+    } else {
+      node.routing.ask(id, query, options, result -> located(mine, result));
+    }
   }
 
   private void located(int number, Result<Message> result) {
@@ -306,7 +301,7 @@ final class ClientOperation extends Deadline {
     if (hint == null) {
       backOff();
     } else {
-      locateAt(hint);
+      locate(Optional.of(hint));
     }
   }
 

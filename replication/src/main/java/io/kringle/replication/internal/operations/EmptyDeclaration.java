@@ -1,12 +1,14 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Parallel;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.ring.Arc;
@@ -15,7 +17,6 @@ import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,12 +48,11 @@ final class EmptyDeclaration {
     Epochs known = others.stream().map(ArcStatus::epochs).reduce(Epochs.NONE, Epochs::max);
     Optional<RestorePlan> plan = planAfter(known);
     if (plan.isEmpty()) {
-      client.later(
+      client.fail(
           done,
-          Result.failed(
-              Failure.Kind.REFUSED,
-              "the ring has used up its versions or fencing tokens; copy its records into a new"
-                  + " ring"));
+          Failure.Kind.REFUSED,
+          "the ring has used up its versions or fencing tokens; copy its records into a new"
+              + " ring");
       return;
     }
     List<Id> starts =
@@ -61,23 +61,16 @@ final class EmptyDeclaration {
             .map(arc -> arc.arc().from())
             .distinct()
             .toList();
-    if (starts.isEmpty()) {
-      create(plan.get());
-    }
     // One arc that remembers is enough, so a failure is no reason to leave the range unusable.
-    List<Id> answered = new ArrayList<>();
-    for (Id at : starts) {
-      client.execute(
-          at,
-          new BackupMessage.TakeStep(at, plan.get(), RestoreMark.Step.RESERVE),
-          TIMEOUT,
-          result -> {
-            answered.add(at);
-            if (answered.size() == starts.size()) {
-              create(plan.get());
-            }
-          });
-    }
+    Parallel.<Id, Result<ClientMessage.Reply>>forEach(
+        starts,
+        (at, answered) ->
+            client.execute(
+                at,
+                new BackupMessage.TakeStep(at, plan.get(), RestoreMark.Step.RESERVE),
+                TIMEOUT,
+                answered),
+        results -> create(plan.get()));
   }
 
   private static Optional<RestorePlan> planAfter(Epochs known) {

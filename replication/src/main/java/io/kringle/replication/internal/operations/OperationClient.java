@@ -80,11 +80,10 @@ public final class OperationClient {
       BooleanSupplier isAbandoned,
       Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
-      later(
+      fail(
           done,
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              "too many operations are pending on this node; retry later"));
+          Failure.Kind.OVERLOADED,
+          "too many operations are pending on this node; retry later");
       return;
     }
     ClientOperation operation = begin(id, request, deadline, done);
@@ -123,6 +122,11 @@ public final class OperationClient {
     }
   }
 
+  /** Fails a call in a later step. */
+  <T> void fail(Consumer<Result<T>> done, Failure.Kind kind, String reason) {
+    later(done, Result.failed(kind, reason));
+  }
+
   /** Executes only reads or only writes; {@code done} runs once, by about the timeout. */
   void executeAll(
       List<? extends RecordMessage.ByKey> requests,
@@ -134,11 +138,10 @@ public final class OperationClient {
       return;
     }
     if (batched + count > MAX_OPERATIONS) {
-      later(
+      fail(
           done,
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              "too many batched operations are pending on this node; retry later"));
+          Failure.Kind.OVERLOADED,
+          "too many batched operations are pending on this node; retry later");
       return;
     }
     batched += count;

@@ -1,14 +1,17 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Parallel;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.EmptyArcs;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.group.RaftGroups;
+import io.kringle.replication.internal.leading.CollectionService;
 import io.kringle.replication.internal.leading.LedgerReader;
 import io.kringle.replication.internal.leading.ReadReplies;
 import io.kringle.replication.internal.leading.RecordService;
@@ -21,7 +24,6 @@ import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.placement.Zones;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,8 +136,7 @@ public final class OperationServer {
   Optional<LeaderTerm> term(Id id) {
     return groups
         .at(id)
-        .filter(
-            group -> group.service().filter(it -> it.isSettled() && !it.isClosed(id)).isPresent())
+        .filter(group -> collections(id).filter(here -> !here.isClosed(id)).isPresent())
         .map(
             group ->
                 new LeaderTerm(
@@ -147,12 +148,16 @@ public final class OperationServer {
     return groups.at(id).flatMap(RaftGroup::service).filter(RecordService::isSettled);
   }
 
+  /** Returns the collections of the arc of an id, under the conditions of {@link #settled}. */
+  Optional<CollectionService> collections(Id id) {
+    return settled(id).map(RecordService::collections);
+  }
+
   /** Reads a page from the local replica; empty if there is none, or it is corrupt. */
   Optional<Ledgers.Page> ledgerPage(Id ledger, long after) {
-    return groups
-        .at(ledger)
-        .filter(group -> !group.replica.watermark().isRestoring())
-        .flatMap(group -> new LedgerReader(group.replica).page(ledger, after));
+    return replica(ledger)
+        .filter(here -> !here.watermark().isRestoring())
+        .flatMap(here -> new LedgerReader(here).page(ledger, after));
   }
 
   /** Returns the applied index of the local replica of an id. */
@@ -162,17 +167,14 @@ public final class OperationServer {
 
   /** Returns the leader that the local replica follows. */
   Optional<LeaderCache.Known> known(Id id) {
-    return groups
-        .at(id)
+    return replica(id)
         .flatMap(
-            group ->
-                group
-                    .replica
-                    .leader()
-                    .map(
-                        peer ->
-                            new LeaderCache.Known(
-                                group.replica.range(), peer, group.replica.known())));
+            here ->
+                here.leader().map(peer -> new LeaderCache.Known(here.range(), peer, here.known())));
+  }
+
+  private Optional<Replica> replica(Id id) {
+    return groups.at(id).map(group -> group.replica);
   }
 
   void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
@@ -194,7 +196,7 @@ public final class OperationServer {
   List<Suspension> suspensions() {
     return groups.all().stream()
         .flatMap(group -> group.service().stream())
-        .flatMap(service -> service.suspensions().stream())
+        .flatMap(service -> service.collections().suspensions().stream())
         .toList();
   }
 
@@ -279,36 +281,29 @@ public final class OperationServer {
     here.forEach((leading, keys) -> leading.readAll(keys, together));
   }
 
+  /** Drops leader hints, as the caller must look up several leaders. */
   private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
-    int count = all.writes().size();
-    if (count == 0) {
-      reply.accept(new RecordMessage.WriteAllReply(List.of()));
-      return;
-    }
-    WriteReplies replies = new WriteReplies(count, reply);
-    for (int i = 0; i < count; i++) {
-      int position = i;
-      write(all.writes().get(i), each -> replies.take(position, each));
-    }
+    Parallel.forEach(
+        all.writes(),
+        this::write,
+        each ->
+            reply.accept(
+                new RecordMessage.WriteAllReply(
+                    each.stream().map(OperationServer::withoutHints).toList())));
+  }
+
+  private static ClientMessage.MutationReply withoutHints(ClientMessage.Reply reply) {
+    return reply instanceof ClientMessage.NotLeader
+        ? ClientMessage.NotLeader.UNKNOWN
+        : (ClientMessage.MutationReply) reply;
   }
 
   private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
-    ClientMessage.Reply[] replies = new ClientMessage.Reply[all.adds().size()];
-    if (replies.length == 0) {
-      reply.accept(LedgerMessage.AddAllReply.of());
-    }
-    int[] open = {replies.length};
-    for (int i = 0; i < replies.length; i++) {
-      int position = i;
-      serve(
-          all.adds().get(i),
-          each -> {
-            replies[position] = each;
-            if (--open[0] == 0) {
-              reply.accept(LedgerMessage.AddAllReply.of(replies));
-            }
-          });
-    }
+    Parallel.forEach(
+        all.adds(),
+        this::serve,
+        each ->
+            reply.accept(LedgerMessage.AddAllReply.of(each.toArray(ClientMessage.Reply[]::new))));
   }
 
   private static boolean isSuspect(RaftGroup group, ClientMessage.Locate locate) {
@@ -322,12 +317,8 @@ public final class OperationServer {
     return groups
         .at(id)
         .filter(group -> group.consistency.holds() && !group.replica.watermark().isRestoring())
-        .flatMap(
-            group ->
-                group
-                    .replica
-                    .read(id, key)
-                    .map(state -> state.versioned(group.replica.clock.now())));
+        .map(group -> group.replica)
+        .flatMap(here -> here.read(id, key).map(state -> state.versioned(here.clock.now())));
   }
 
   /** Returns the service for an id if this node leads it; otherwise replies with a hint. */
@@ -340,17 +331,15 @@ public final class OperationServer {
   }
 
   private ClientMessage.NotLeader elsewhere(Id id) {
-    Optional<RaftGroup> group = groups.at(id);
-    List<Peer> others = new ArrayList<>();
-    group.ifPresentOrElse(
-        each -> others.addAll(each.replica.configuration().voters()),
-        () -> others.addAll(likelyReplicas(id)));
-    others.removeIf(node::isSelf);
+    Optional<Replica> here = replica(id);
+    List<Peer> others =
+        here.map(it -> it.configuration().voters()).orElseGet(() -> likelyReplicas(id));
     Optional<Peer> leader =
-        group.isPresent()
-            ? group.get().replica.leader()
+        here.isPresent()
+            ? here.get().leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
-    return new ClientMessage.NotLeader(leader, others);
+    return new ClientMessage.NotLeader(
+        leader, others.stream().filter(peer -> !node.isSelf(peer)).toList());
   }
 
   /** With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. */

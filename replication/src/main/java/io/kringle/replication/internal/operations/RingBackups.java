@@ -51,17 +51,16 @@ public final class RingBackups implements Backups {
             : Optional.of(
                 new ReadPage(
                     node.world.random().nextLong(), Id.ZERO, Optional.empty(), Optional.empty()));
-    request.ifPresentOrElse(
-        valid ->
-            skipped.stream()
-                .filter(range -> range.contains(valid.at()))
-                .findFirst()
-                .ifPresentOrElse(
-                    range -> client.later(done, Result.ok(missing(valid, range))),
-                    () -> fetch(valid, done)),
-        () ->
-            client.later(
-                done, Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed")));
+    if (request.isEmpty()) {
+      client.fail(done, Failure.Kind.INVALID, "the backup cursor is malformed");
+      return;
+    }
+    skipped.stream()
+        .filter(range -> range.contains(request.get().at()))
+        .findFirst()
+        .ifPresentOrElse(
+            range -> client.later(done, Result.ok(missing(request.get(), range))),
+            () -> fetch(request.get(), done));
   }
 
   private Optional<ReadPage> parse(String cursor) {
@@ -164,16 +163,13 @@ public final class RingBackups implements Backups {
     walk(
         plan,
         Step.CHECK,
-        checked ->
-            checked.proceed(
-                done,
-                isAnyFinished -> {
-                  if (isAnyFinished) {
-                    done.accept(Result.ok(false));
-                  } else {
-                    close(plan, done);
-                  }
-                }));
+        checked -> {
+          if (checked.equals(Result.ok(false))) {
+            close(plan, done);
+          } else {
+            done.accept(checked.map(isAnyFinished -> false));
+          }
+        });
   }
 
   /** A refusal proves that some arc was never closed, so no page can have been written. */

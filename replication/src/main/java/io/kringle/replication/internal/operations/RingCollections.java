@@ -12,7 +12,7 @@ import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.internal.leading.CollectionService;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.stored.OpId;
@@ -38,10 +38,10 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
 
   private long changes;
 
-  public RingCollections(ReplicationContext node, OperationClient client, OperationServer server) {
-    this.node = node;
+  public RingCollections(OperationClient client) {
+    this.node = client.node;
     this.client = client;
-    this.server = server;
+    this.server = client.server;
     this.session = node.world.random().nextLong();
     this.callbacks = new DeferredCalls(node.world);
   }
@@ -104,48 +104,39 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
 
   @Override
   public long time(Id collection) {
-    return server.settled(collection).map(here -> here.time(collection)).orElse(0L);
+    return server.collections(collection).map(here -> here.time(collection)).orElse(0L);
   }
 
   @Override
   public Optional<Bytes> item(Id collection, String key) {
-    return server.settled(collection).flatMap(here -> here.item(collection, key));
+    return server.collections(collection).flatMap(here -> here.item(collection, key));
   }
 
   @Override
   public List<Item> items(Id collection, String after, int maxBytes) {
     return server
-        .settled(collection)
+        .collections(collection)
         .map(here -> here.items(collection, after, maxBytes))
         .orElse(List.of());
   }
 
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
-    Optional<RecordService> here = server.settled(collection);
-    return here.isPresent()
-        ? here.get()
-            .change(
-                new OpId(session, changes++),
-                collection,
-                change,
-                isDecided -> callbacks.add(() -> done.accept(isDecided)))
-        : Optional.of(
-            Failure.of(
-                Failure.Kind.UNAVAILABLE,
-                "this node is not the leader of the key range that stores the collection"));
+    Optional<CollectionService> here = server.collections(collection);
+    if (here.isEmpty()) {
+      String reason = "this node is not the leader of the key range that stores the collection";
+      return Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, reason));
+    }
+    OpId op = new OpId(session, changes++);
+    return here.get().change(op, collection, change, ok -> callbacks.add(() -> done.accept(ok)));
   }
 
-  // Justification for the broad catch: a defect in one feature must not stop the node.
-  @SuppressWarnings("IllegalCatch")
   @Override
   public void guard(Id collection, Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException fault) {
-      node.world.contain("the handler of collection " + collection, fault);
-      server.settled(collection).ifPresent(here -> here.suspend(collection, fault));
-    }
+    node.collectionHandlers.guard(
+        collection,
+        action,
+        fault -> server.collections(collection).ifPresent(here -> here.suspend(collection, fault)));
   }
 
   @Override
@@ -171,7 +162,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   public void delete(String id, Consumer<Result<Boolean>> done) {
     if (!id.matches("[0-9a-f]{40}")) {
       String reason = "the id of a collection must have 40 lower-case hexadecimal digits";
-      client.later(done, Result.failed(Failure.Kind.INVALID, reason));
+      client.fail(done, Failure.Kind.INVALID, reason);
       return;
     }
     Id collection = Id.ofHex(id);

@@ -28,10 +28,10 @@ public final class RingLedgers implements Ledgers {
   private final long session;
   private long operations;
 
-  public RingLedgers(ReplicationContext node, OperationClient client, OperationServer server) {
-    this.node = node;
+  public RingLedgers(OperationClient client) {
+    this.node = client.node;
     this.client = client;
-    this.server = server;
+    this.server = client.server;
     this.queue = new AppendQueue(client);
     this.session = node.world.random().nextLong();
   }
@@ -75,11 +75,10 @@ public final class RingLedgers implements Ledgers {
     int max = ReplicationConfig.MAX_RECORD_BYTES;
     boolean fits = payload.size() <= max;
     if (!fits) {
-      client.later(
+      client.fail(
           done,
-          Result.failed(
-              Failure.Kind.TOO_LARGE,
-              "the item to append has " + payload.size() + " bytes; the maximum is " + max));
+          Failure.Kind.TOO_LARGE,
+          "the item to append has " + payload.size() + " bytes; the maximum is " + max);
     }
     return fits;
   }
@@ -169,6 +168,6 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void listen(Listener listener) {
-    node.addLedgerListener(listener);
+    node.ledgerListeners.add(listener);
   }
 }

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Validates and executes this node's reads and writes of replicated key-value records. */
@@ -43,10 +42,7 @@ public final class RingRecords implements Records {
   private final Session session;
 
   public RingRecords(
-      ReplicationContext node,
-      OperationClient client,
-      OperationServer server,
-      Collection<RaftGroup> groups) {
+      ReplicationContext node, OperationClient client, Collection<RaftGroup> groups) {
     this.node = node;
     this.client = client;
     this.staleReads = new StaleReads(client);
@@ -154,7 +150,8 @@ public final class RingRecords implements Records {
       List<String> keys, Duration timeout, Consumer<Result<List<Result<Versioned>>>> done) {
     all(
         keys,
-        key -> request(ofKey(key), () -> new RecordMessage.Read(key)),
+        RingRecords::ofKey,
+        RecordMessage.Read::new,
         timeout,
         (key, reply) ->
             OperationClient.as(
@@ -168,13 +165,12 @@ public final class RingRecords implements Records {
     List<RecordMessage.WriteRequest> begun = new ArrayList<>();
     all(
         writes,
-        write ->
-            request(
-                violation(write),
-                () -> {
-                  begun.add(session.begin(write, Optional.empty()));
-                  return begun.get(begun.size() - 1);
-                }),
+        this::violation,
+        write -> {
+          RecordMessage.WriteRequest request = session.begin(write, Optional.empty());
+          begun.add(request);
+          return request;
+        },
         timeout,
         (write, reply) ->
             OperationClient.as(
@@ -186,49 +182,39 @@ public final class RingRecords implements Records {
         });
   }
 
-  private static Result<RecordMessage.ByKey> request(
-      Optional<Failure> violation, Supplier<RecordMessage.ByKey> valid) {
-    return violation
-        .<Result<RecordMessage.ByKey>>map(Result::failed)
-        .orElseGet(() -> Result.ok(valid.get()));
-  }
-
   /** Executes the valid requests, and returns all results in input order. */
   private <Q, T> void all(
       List<Q> inputs,
-      Function<Q, Result<RecordMessage.ByKey>> request,
+      Function<Q, Optional<Failure>> violation,
+      Function<Q, RecordMessage.ByKey> request,
       Duration timeout,
       BiFunction<Q, ClientMessage.Reply, Result<T>> answer,
       Consumer<Result<List<Result<T>>>> done) {
     if (!passes(ofCount(inputs.size()), done)) {
       return;
     }
-    List<Result<RecordMessage.ByKey>> requests = inputs.stream().map(request).toList();
-    List<RecordMessage.ByKey> valid = new ArrayList<>();
-    requests.forEach(each -> each.map(valid::add));
-    if (!passes(ofBytes(valid), done)) {
-      return;
+    List<Optional<Failure>> violations = inputs.stream().map(violation).toList();
+    List<RecordMessage.ByKey> valid =
+        IntStream.range(0, inputs.size())
+            .filter(i -> violations.get(i).isEmpty())
+            .mapToObj(i -> request.apply(inputs.get(i)))
+            .toList();
+    Function<List<Result<ClientMessage.Reply>>, List<Result<T>>> merge =
+        replies -> {
+          Iterator<Result<ClientMessage.Reply>> next = replies.iterator();
+          List<Result<T>> results = new ArrayList<>();
+          for (Q input : inputs) {
+            Optional<Failure> failure = violations.get(results.size());
+            results.add(
+                failure.isPresent()
+                    ? Result.failed(failure.get())
+                    : next.next().then(reply -> answer.apply(input, reply)));
+          }
+          return results;
+        };
+    if (passes(ofBytes(valid), done)) {
+      client.executeAll(valid, timeout, all -> done.accept(all.map(merge)));
     }
-    client.executeAll(
-        valid,
-        timeout,
-        all ->
-            done.accept(
-                all.map(
-                    replies -> {
-                      Iterator<Result<ClientMessage.Reply>> next = replies.iterator();
-                      return IntStream.range(0, inputs.size())
-                          .mapToObj(
-                              i ->
-                                  requests
-                                      .get(i)
-                                      .then(
-                                          sent ->
-                                              next.next()
-                                                  .then(
-                                                      reply -> answer.apply(inputs.get(i), reply))))
-                          .toList();
-                    })));
   }
 
   @Override

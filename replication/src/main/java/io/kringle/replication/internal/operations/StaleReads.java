@@ -42,11 +42,10 @@ final class StaleReads {
   /** Reads a key; {@code done} is called once, within the timeout. */
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (inFlight >= MAX_IN_FLIGHT) {
-      client.later(
+      client.fail(
           done,
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              "too many reads that allow stale data are pending on this node; retry later"));
+          Failure.Kind.OVERLOADED,
+          "too many reads that allow stale data are pending on this node; retry later");
       return;
     }
     inFlight++;

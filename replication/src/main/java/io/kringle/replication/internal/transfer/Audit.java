@@ -60,14 +60,10 @@ public final class Audit {
     if (replica.isLeader()) {
       judge.onDigests(replica.node.self(), round, digests);
     } else {
-      replica
-          .leader()
-          .ifPresent(
-              leader ->
-                  replica.node.send(
-                      leader,
-                      new RepairMessage.AuditReport(
-                          replica.arc, replica.generation(), replica.term(), round, digests)));
+      RepairMessage report =
+          new RepairMessage.AuditReport(
+              replica.arc, replica.generation(), replica.term(), round, digests);
+      replica.leader().ifPresent(leader -> replica.node.send(leader, report));
     }
   }
 
@@ -78,7 +74,7 @@ public final class Audit {
     private final ArcStorage.View view;
     private final Digests digests;
     private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
-    private Timer timer = () -> {};
+    private Timer timer = Timer.NONE;
 
     Reading(long round, Arc arc, ArcStorage.View view) {
       this.round = round;

@@ -54,7 +54,7 @@ public final class Repair {
   /** The part to repair or discard next. */
   private Optional<Arc> next = Optional.empty();
 
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
   private int nextSource;
 
   public Repair(
@@ -188,16 +188,9 @@ public final class Repair {
             wanted.from(),
             wanted.to(),
             request.after(),
-            isLast(wanted, records),
+            replica.isLastChunk(wanted, records),
             replica.applied(),
             SnapshotMessage.Item.of(records)));
-  }
-
-  private boolean isLast(Arc wanted, List<ArcStorage.StoredRecord> records) {
-    return records.isEmpty()
-        || node.storage
-            .scan(wanted, Optional.of(ArcStorage.StoredRecord.lastKey(records)), 1)
-            .isEmpty();
   }
 
   // The receiver of records.
@@ -218,9 +211,7 @@ public final class Repair {
     }
     ArcStorage.Batch batch = node.storage.batch();
     removeOwn(part, reply, batch);
-    reply
-        .records()
-        .forEach(item -> node.keyIndex.putRecord(batch, item.id(), item.key(), item.record()));
+    node.keyIndex.putRecords(batch, reply.records());
     node.storage.commit(batch, replica::checked);
     if (!replica.isAlive()) {
       return;
@@ -234,7 +225,7 @@ public final class Repair {
       end();
       node.world.report(replica.event("replica-repaired"));
       consistency.lost();
-      applier.resume();
+      applier.applyCommitted();
       election.checkLeader();
     } else {
       repaired = Optional.of(reply.records().get(reply.records().size() - 1).key());

@@ -13,6 +13,7 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.ring.Peer;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,9 +137,7 @@ public final class SnapshotReceiver {
 
   private void store(SnapshotMessage.Chunk chunk) {
     ArcStorage.Batch batch = node.storage.batch();
-    chunk
-        .records()
-        .forEach(item -> node.keyIndex.putRecord(batch, item.id(), item.key(), item.record()));
+    node.keyIndex.putRecords(batch, chunk.records());
     if (chunk.last()) {
       replica.installed();
       node.world.report(replica.event("snapshot-installed"));
@@ -168,6 +167,7 @@ public final class SnapshotReceiver {
             indexTerm,
             replica.range().to(),
             replica.cursor(),
-            complete));
+            complete,
+            Optional.empty()));
   }
 }

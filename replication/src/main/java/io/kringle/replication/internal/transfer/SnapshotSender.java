@@ -12,7 +12,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -248,7 +247,8 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     Optional<ArcStorage.StoredRecord> bad =
         chunk.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
     if (bad.isPresent()) {
-      giveUp(bad.get().id());
+      // The record is repaired while another member leads.
+      node.world.after(Duration.ZERO, () -> replica.damaged(bad.get().id()));
       return 0;
     }
     int size = 0;
@@ -268,19 +268,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
             indexTerm,
             after,
             SnapshotMessage.Item.of(chunk),
-            nothingFollows(chunk)));
+            replica.isLastChunk(arc, chunk)));
     return size;
-  }
-
-  private boolean nothingFollows(List<ArcStorage.StoredRecord> records) {
-    return records.isEmpty()
-        || node.storage
-            .scan(arc, Optional.of(StorageKeys.of(records.get(records.size() - 1).key())), 1)
-            .isEmpty();
-  }
-
-  /** Reports a corrupt record, which is repaired while another member leads. */
-  private void giveUp(Id damaged) {
-    node.world.after(Duration.ZERO, () -> replica.damaged(damaged));
   }
 }

@@ -118,17 +118,8 @@ public record StoredState(
   /** Returns the state at this time. Expiry deletes the value, and increments the version. */
   public StoredState asOf(long now, long entryIndex) {
     return isExpired(now)
-        ? new StoredState(
-            entryIndex,
-            entryIndex,
-            after(version),
-            Optional.empty(),
-            now,
-            0,
-            done,
-            forgotten,
-            Optional.empty(),
-            fence)
+        ? touched(entryIndex, now, done, forgotten, fence)
+            .next(after(version), Optional.empty(), NEVER, Optional.empty())
         : this;
   }
 
@@ -185,51 +176,36 @@ public record StoredState(
     while (remembered.size() > window) {
       lost = remembered.remove(0).index();
     }
-    long newFence = fenceAfter(put.write(), outcome);
+    Write write = put.write();
+    StoredState touched =
+        touched(entryIndex, put.time(), remembered, lost, fenceAfter(write, outcome));
     if (outcome instanceof WriteOutcome.Incremented sum) {
       Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
-      return new StoredState(
-          entryIndex,
-          entryIndex,
-          sum.version(),
-          counter,
-          put.time(),
-          expires,
-          remembered,
-          lost,
-          contentType,
-          newFence);
+      return touched.next(sum.version(), counter, expires, contentType);
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
-      return new StoredState(
-          entryIndex,
-          changed,
-          version,
-          value,
-          put.time(),
-          expires,
-          remembered,
-          lost,
-          contentType,
-          newFence);
+      return touched;
     }
-    Write write = put.write();
-    boolean keepsValue = write.is(Edit.ExpiryOnly.class);
     long end =
         write.is(Edit.KeepExpiry.class) && write.value().isPresent()
             ? expires
             : write.timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
+    Optional<String> type = write.value().flatMap(present -> write.contentType());
+    return write.is(Edit.ExpiryOnly.class)
+        ? touched.next(written.version(), value, end, contentType)
+        : touched.next(written.version(), write.value(), end, type);
+  }
+
+  /** Returns the same version, after an entry at a time has touched the record. */
+  private StoredState touched(
+      long entry, long at, List<CompletedOp> ops, long lost, long newFence) {
     return new StoredState(
-        entryIndex,
-        entryIndex,
-        written.version(),
-        keepsValue ? value : write.value(),
-        put.time(),
-        end,
-        remembered,
-        lost,
-        keepsValue ? contentType : write.value().flatMap(present -> write.contentType()),
-        newFence);
+        entry, changed, version, value, at, expires, ops, lost, contentType, newFence);
+  }
+
+  /** Returns a new version, created by the entry that has last touched the record. */
+  private StoredState next(long number, Optional<Bytes> bytes, long end, Optional<String> type) {
+    return new StoredState(index, index, number, bytes, time, end, done, forgotten, type, fence);
   }
 
   /**
@@ -263,32 +239,17 @@ public record StoredState(
    */
   public StoredState replacedBy(
       long entryIndex, StoredState restored, TombstoneWatermark watermark) {
-    long newFence = Math.max(fence, restored.fence);
+    StoredState touched =
+        touched(entryIndex, restored.time, done, forgotten, Math.max(fence, restored.fence));
     if (restored.value.isEmpty()) {
-      return new StoredState(
-          entryIndex,
-          changed,
-          version,
-          value,
-          restored.time,
-          expires,
-          done,
-          forgotten,
-          contentType,
-          newFence);
+      return touched;
     }
     boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
-    return new StoredState(
-        entryIndex,
-        entryIndex,
+    return touched.next(
         Math.max(restored.version, after(watermark.lastVersion(version))),
         restored.value,
-        restored.time,
         isPermanent ? NEVER : Math.max(expires, restored.expires),
-        done,
-        forgotten,
-        restored.contentType,
-        newFence);
+        restored.contentType);
   }
 
   /** Returns the next version; it saturates. */

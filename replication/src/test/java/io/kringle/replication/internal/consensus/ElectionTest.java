@@ -34,12 +34,16 @@ final class ElectionTest {
 
   private void ask(Peer candidate, boolean pre, long term, long lastIndex, long lastTerm) {
     inbox.received(
-        candidate, new ElectionMessage.RequestVote(ARC, 1, term, pre, lastIndex, lastTerm, false));
+        candidate,
+        new ElectionMessage.RequestVote(
+            ARC, 1, term, pre, lastIndex, lastTerm, Optional.empty(), false));
   }
 
   private void answer(Peer voter, boolean pre, long asked) {
     inbox.received(
-        voter, new ElectionMessage.VoteReply(ARC, 1, here.replica.term(), pre, asked, true));
+        voter,
+        new ElectionMessage.VoteReply(
+            ARC, 1, here.replica.term(), pre, asked, true, Optional.empty()));
   }
 
   /** What a candidate was told, once all that has to be on disk for it is there. */
@@ -254,7 +258,8 @@ final class ElectionTest {
     here.save();
     assertThat(requestsTo(B)).extracting(each -> each.released()).containsExactly(true);
     here.replica.lease.grant(A, 2, 100);
-    inbox.received(B, new ElectionMessage.RequestVote(ARC, 1, 3, false, 0, 0, true));
+    inbox.received(
+        B, new ElectionMessage.RequestVote(ARC, 1, 3, false, 0, 0, Optional.empty(), true));
     assertThat(votesFor(B)).containsExactly(true);
   }
 

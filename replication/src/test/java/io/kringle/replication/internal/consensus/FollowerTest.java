@@ -45,7 +45,8 @@ final class FollowerTest {
         Stream.of(entries).map(each -> Bytes.of(here.codec.encode(each))).toList();
     inbox.received(
         from,
-        new LogMessage.Append(ARC, 1, term, previous, previousTerm, encoded, commit, 0, 0, 0, 0));
+        new LogMessage.Append(
+            ARC, 1, term, previous, previousTerm, encoded, commit, 0, 0, 0, Optional.empty(), 0));
   }
 
   private LogMessage.AppendReply answerTo(Peer from) {

@@ -68,7 +68,9 @@ final class LeadershipTest {
 
   private void answer(Peer member, long index, long round, boolean leased) {
     leadership.appended(
-        member, new LogMessage.AppendReply(ARC, 1, 2, true, index, 0, round, true, leased));
+        member,
+        new LogMessage.AppendReply(
+            ARC, 1, 2, true, index, 0, round, true, Optional.empty(), leased, false, false));
   }
 
   /** A round begins now, and one member grants the lease in its answer. */
@@ -192,7 +194,10 @@ final class LeadershipTest {
     lease();
     here.world.run(Duration.ofMillis(5));
     leadership.transfer().begin(A);
-    leadership.appended(A, new LogMessage.AppendReply(ARC, 1, 2, true, 3, 3, 1, true, true));
+    leadership.appended(
+        A,
+        new LogMessage.AppendReply(
+            ARC, 1, 2, true, 3, 3, 1, true, Optional.empty(), true, false, false));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
     assertThat(leadership.lease().isHeld()).isFalse();

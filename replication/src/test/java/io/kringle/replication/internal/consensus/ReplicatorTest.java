@@ -101,7 +101,9 @@ final class ReplicatorTest {
 
   private void answer(boolean accepted, long index, boolean hasSpace) {
     replicator.onAppendReply(
-        member, new LogMessage.AppendReply(ARC, 1, 2, accepted, index, 0, 0, hasSpace, false));
+        member,
+        new LogMessage.AppendReply(
+            ARC, 1, 2, accepted, index, 0, 0, hasSpace, Optional.empty(), false, false, !hasSpace));
   }
 
   @Test
@@ -155,7 +157,7 @@ final class ReplicatorTest {
     replicator.received(
         member,
         new SnapshotMessage.SnapshotStatus(
-            ARC, 1, 2, 4, 2, here.replica.range().to(), Optional.empty(), true));
+            ARC, 1, 2, 4, 2, here.replica.range().to(), Optional.empty(), true, Optional.empty()));
     replicator.sendEntries(member);
     assertThat(sent()).singleElement().matches(append -> append.previous() == 4);
   }

@@ -15,6 +15,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a node promises in an arc before it has heard from the voters. */
@@ -47,7 +48,7 @@ final class DiskCheckTest {
   }
 
   private void promise() {
-    check.send(A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true));
+    check.send(A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true, Optional.empty()));
   }
 
   private List<ElectionMessage.VoteReply> promisesTo(Peer voter) {

@@ -102,6 +102,9 @@ final class MembershipChangerTest {
             append.commit(),
             answersAreOld ? 0 : append.round(),
             true,
+            Optional.empty(),
+            false,
+            false,
             false));
   }
 

@@ -20,6 +20,7 @@ import io.kringle.workloads.Forgery;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -97,7 +98,18 @@ final class PlantedBugs {
 
   static AppendReply accepted(Append append, long index, long round) {
     return new AppendReply(
-        append.arc(), append.generation(), append.term(), true, index, 0, round, true, false);
+        append.arc(),
+        append.generation(),
+        append.term(),
+        true,
+        index,
+        0,
+        round,
+        true,
+        Optional.empty(),
+        false,
+        false,
+        false);
   }
 
   /**
@@ -148,6 +160,7 @@ final class PlantedBugs {
         append.round(),
         append.time(),
         append.needed(),
+        Optional.empty(),
         append.lease());
   }
 
@@ -161,7 +174,10 @@ final class PlantedBugs {
         reply.commit(),
         reply.round(),
         reply.hasSpace(),
-        reply.leased());
+        Optional.empty(),
+        reply.leased(),
+        false,
+        !reply.hasSpace());
   }
 
   /** A takeover that skips the read of a majority: every candidate claims to be up to date. */
@@ -177,6 +193,7 @@ final class PlantedBugs {
                         request.pre(),
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
+                        Optional.empty(),
                         request.released())
                     : message);
   }
@@ -231,6 +248,9 @@ final class PlantedBugs {
                     last,
                     append.round(),
                     true,
+                    Optional.empty(),
+                    false,
+                    false,
                     false);
             after(SHORTLY, () -> node.get().received(to, taken));
             return true;

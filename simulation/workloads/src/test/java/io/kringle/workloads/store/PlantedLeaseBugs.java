@@ -134,7 +134,10 @@ final class PlantedLeaseBugs {
           reply.commit(),
           round,
           true,
-          true);
+          Optional.empty(),
+          true,
+          false,
+          false);
     }
   }
 

@@ -196,7 +196,13 @@ class StoreRunTest {
 
   private static VoteReply granted(VoteReply reply) {
     return new VoteReply(
-        reply.arc(), reply.generation(), reply.term(), reply.pre(), reply.asked(), true);
+        reply.arc(),
+        reply.generation(),
+        reply.term(),
+        reply.pre(),
+        reply.asked(),
+        true,
+        Optional.empty());
   }
 
   /** Some seed fails because of the bug, and does not without it. */
