@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -73,8 +74,8 @@ public final class Id implements Comparable<Id> {
 
   /** Reads 20 bytes at {@code offset}, most significant first. */
   public static Id fromBytes(byte[] bytes, int offset) {
-    return new Id(
-        word(bytes, offset, 8), word(bytes, offset + 8, 8), (int) word(bytes, offset + 16, 4));
+    ByteBuffer words = ByteBuffer.wrap(bytes, offset, BYTES);
+    return new Id(words.getLong(), words.getLong(), words.getInt());
   }
 
   /**
@@ -92,14 +93,6 @@ public final class Id implements Comparable<Id> {
     } catch (IllegalArgumentException notHex) {
       throw new IllegalArgumentException("an id must have only hexadecimal digits: " + hex, notHex);
     }
-  }
-
-  private static long word(byte[] bytes, int offset, int length) {
-    long word = 0;
-    for (int i = offset; i < offset + length; i++) {
-      word = (word << 8) | (bytes[i] & 0xff);
-    }
-    return word;
   }
 
   /** The most significant 64 bits. */
@@ -125,13 +118,7 @@ public final class Id implements Comparable<Id> {
 
   /** Writes the 20 bytes at {@code offset}, most significant first. */
   public void writeTo(byte[] bytes, int offset) {
-    for (int i = 0; i < 8; i++) {
-      bytes[offset + i] = (byte) (high >>> (56 - 8 * i));
-      bytes[offset + 8 + i] = (byte) (middle >>> (56 - 8 * i));
-    }
-    for (int i = 0; i < 4; i++) {
-      bytes[offset + 16 + i] = (byte) (low >>> (24 - 8 * i));
-    }
+    ByteBuffer.wrap(bytes, offset, BYTES).putLong(high).putLong(middle).putInt(low);
   }
 
   /** This id moved clockwise by {@code distance}. */

@@ -46,7 +46,7 @@ public final class LeafSet {
     this.limit = limit;
     this.clockwise = List.copyOf(clockwise);
     this.counterClockwise = List.copyOf(counterClockwise);
-    this.peers = union(this.clockwise, this.counterClockwise);
+    this.peers = Stream.concat(clockwise.stream(), counterClockwise.stream()).distinct().toList();
     Stream<Peer> own = self.isClient() && !peers.isEmpty() ? Stream.empty() : Stream.of(self);
     this.circle = Stream.concat(own, peers.stream()).sorted(BY_ID).toList();
     this.arc = Arc.owned(predecessor().id(), self.id(), successor().id());
@@ -77,25 +77,6 @@ public final class LeafSet {
   /** Returns an empty leaf set for {@code node}, with the size and limit of this one. */
   public LeafSet aloneFor(Peer node) {
     return new LeafSet(node, perSide, limit, List.of(), List.of());
-  }
-
-  private static List<Peer> union(List<Peer> some, List<Peer> others) {
-    List<Peer> all = new ArrayList<>(some);
-    for (Peer peer : others) {
-      if (!holds(some, peer.id())) {
-        all.add(peer);
-      }
-    }
-    return List.copyOf(all);
-  }
-
-  private static boolean holds(List<Peer> peers, Id id) {
-    for (Peer peer : peers) {
-      if (peer.id().equals(id)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   public Peer self() {
@@ -217,7 +198,7 @@ public final class LeafSet {
 
   /** Removes a peer. In a small ring, a leaf of the other side may replace it. */
   public LeafSet without(Id id) {
-    if (!holds(peers, id)) {
+    if (self.id().equals(id) || !contains(id)) {
       return this;
     }
     return of(peers.stream().filter(peer -> !peer.id().equals(id)).toList());

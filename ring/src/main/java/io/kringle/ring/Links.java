@@ -19,21 +19,13 @@ public interface Links {
    */
   interface SecureMessage extends Message {}
 
-  /** The route of a connection to its peer. */
-  enum Path {
-    DIRECT,
-    /** Direct, after both sides have dialled at once to open their NATs. */
-    PUNCHED,
-    RELAYED
-  }
-
   /**
    * An open connection.
    *
    * @param addresses where the peer probably accepts connections; empty if unknown
    * @param roundTrip empty until it has been measured
    */
-  record Link(Peer peer, Path path, List<Endpoint> addresses, Optional<Duration> roundTrip) {}
+  record Link(Peer peer, PathKind path, List<Endpoint> addresses, Optional<Duration> roundTrip) {}
 
   /** Returns the open connection to a node. */
   default Optional<Link> to(Id peer) {

@@ -35,7 +35,7 @@ final class LocalDelivery {
   private final Peer self;
   private final Codec codec;
   private final Upcalls upcalls;
-  private final ReplyCache replies;
+  final ReplyCache replies;
   private final ReplayWindow sentOnce = new ReplayWindow();
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
@@ -210,10 +210,6 @@ final class LocalDelivery {
     return straight && acknowledgements.settle(routed.from, routed.sequence)
         ? routed.sequence
         : RoutedMessage.NO_HOP;
-  }
-
-  ReplyCache replies() {
-    return replies;
   }
 
   private final class OriginResponder implements Responder {

@@ -2,7 +2,6 @@ package io.kringle.routing;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Deadline;
-import io.kringle.common.Deadlines;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
@@ -12,8 +11,8 @@ import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownMessage;
-import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Kind;
+import io.kringle.routing.table.RoutingContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +25,14 @@ import java.util.function.Consumer;
  * <p>Invariant: each request has a deadline for its next attempt or its timeout.
  */
 final class PendingRequests {
-  private final World world;
+  private final RoutingContext node;
   private final Codec codec;
-  private final Deadlines deadlines;
   private final int max;
   private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
 
-  PendingRequests(World world, Codec codec, Deadlines deadlines, int max) {
-    this.world = world;
+  PendingRequests(RoutingContext node, Codec codec, int max) {
+    this.node = node;
     this.codec = codec;
-    this.deadlines = deadlines;
     this.max = max;
   }
 
@@ -133,17 +130,17 @@ final class PendingRequests {
       this.options = options;
       this.send = send;
       this.done = done;
-      this.end = world.now() + options.timeout().toNanos();
+      this.end = node.world.now() + options.timeout().toNanos();
     }
 
     void tryNow() {
-      deadlines.set(this, Math.min(options.tryTimeout().toNanos(), end - world.now()));
+      node.deadlines.set(this, Math.min(options.tryTimeout().toNanos(), end - node.world.now()));
       send.accept(routed);
     }
 
     @Override
     protected void expire() {
-      if (world.now() - end < 0) {
+      if (node.world.now() - end < 0) {
         routed = routed.again();
         tryNow();
       } else {
@@ -156,7 +153,7 @@ final class PendingRequests {
     }
 
     void end(Result<Message> result) {
-      deadlines.cancel(this);
+      node.deadlines.cancel(this);
       routed.end();
       done.accept(result);
     }

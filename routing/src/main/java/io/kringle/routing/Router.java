@@ -90,7 +90,7 @@ public final class Router implements Routing {
     acknowledgements = new Acknowledgements(world, RouterConfig.ACK_DELAY);
     unacknowledged = new UnacknowledgedHops(node, 2 * config.maxInFlight(), this::silent);
     upcalls = new Upcalls(codec);
-    pending = new PendingRequests(world, codec, node.deadlines, config.maxInFlight());
+    pending = new PendingRequests(node, codec, config.maxInFlight());
     localDelivery =
         new LocalDelivery(
             node, codec, config, upcalls, acknowledgements, counters, pending, deferred);
@@ -331,6 +331,6 @@ public final class Router implements Routing {
     forwarder.checkInvariants();
     maintenance.checkInvariants();
     searches.checkInvariants();
-    localDelivery.replies().checkInvariants();
+    localDelivery.replies.checkInvariants();
   }
 }

@@ -89,7 +89,7 @@ final class DeterministicApplyTest {
       clocks.get(0).applied(entry.time());
       ArcStorage.Batch batch = storage.get(0).batch();
       machine.drain(batch);
-      machine.ledgers().drain(new ArrayList<>(), new LinkedHashSet<>());
+      machine.ledgers.drain(new ArrayList<>(), new LinkedHashSet<>());
       storage.get(0).commit(batch, committed -> {});
       return result + " " + machine.watermark() + " " + clocks.get(0).checkpoint();
     }
@@ -100,10 +100,10 @@ final class DeterministicApplyTest {
         return machine.apply(index, put, configuration).orElseThrow().toString();
       }
       if (entry instanceof Entry.AddItems items) {
-        return machine.ledgers().apply(index, items, arc).orElseThrow().toString();
+        return machine.ledgers.apply(index, items, arc).orElseThrow().toString();
       }
       if (entry instanceof Entry.KeepItems keep) {
-        return machine.ledgers().apply(index, keep, arc).orElseThrow().toString();
+        return machine.ledgers.apply(index, keep, arc).orElseThrow().toString();
       }
       if (entry instanceof Entry.Expire expire) {
         return "" + machine.apply(index, expire, configuration);

@@ -3,7 +3,7 @@ package io.kringle.ring.membership;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.OtherRing;
+import io.kringle.ring.NetworkEvents;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import java.util.List;
@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 
 /**
  * The protocol that connects a node to its ring: {@link Ring} on a member, {@link ClientRing} on a
- * client. The network events are those of {@link io.kringle.ring.Inbound}.
+ * client.
  */
-public interface Membership extends RingView {
+public interface Membership extends RingView, NetworkEvents {
 
   /**
    * Enters a ring for the first time; {@code done} receives the ring id once the node is active.
@@ -34,28 +34,6 @@ public interface Membership extends RingView {
   default void heard(Peer from) {}
 
   void received(Peer from, RingMessage message);
-
-  void unreachable(Peer peer, String reason);
-
-  void contactFailed(Endpoint endpoint, String reason);
-
-  void contactRefused(Endpoint endpoint, String reason);
-
-  default void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
-    contactRefused(endpoint, reason);
-  }
-
-  default void claimed(Endpoint member, String reason) {}
-
-  default void contactIsSelf(Endpoint endpoint) {
-    contactFailed(endpoint, "that is this node");
-  }
-
-  default void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
-    contactFailed(endpoint, reason);
-  }
-
-  void duplicateDetected(String reason);
 
   /** Returns the number of peers that are being probed. */
   int probing();

@@ -183,7 +183,6 @@ public final class Ring implements Membership {
     membership.settle();
   }
 
-  /** See {@link io.kringle.ring.Inbound} for this and the following network events. */
   @Override
   public void unreachable(Peer peer, String reason) {
     if (membership.isMember()) {

@@ -4,6 +4,7 @@ import io.kringle.common.BackOff;
 import io.kringle.common.BoundedMap;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NatMessage.PunchAnswer;
 import io.kringle.transport.nat.NatMessage.PunchOffer;

@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -216,23 +218,19 @@ public final class NatTraversal implements NodeLookup {
   /** Calls a peer for a circuit beside its link. {@code done} runs once, in a later step. */
   public void requestCircuit(Id peer, Consumer<Result<Ticket>> done) {
     Consumer<Result<NodeSearch.Location>> located =
-        result -> {
-          if (result instanceof Result.Ok<NodeSearch.Location> ok) {
-            Peer member = ok.value().relay();
-            context.ask(
-                member,
-                number -> new Call(number, peer, true, List.of()),
-                Accepted.class,
-                // A response without a ticket fails when the relay refuses this one.
-                accepted ->
-                    done.accept(
-                        accepted.map(
-                            it -> new Ticket(member.endpoint(), it.ticket().orElse(Id.ZERO)))));
-          } else if (result instanceof Result.Failed<NodeSearch.Location> error) {
-            done.accept(Result.failed(error.failure()));
-          }
-        };
+        result -> result.proceed(done, at -> call(peer, at.relay(), done));
     later(new NodeSearch(context, peer, Optional.empty(), located)::advance);
+  }
+
+  private void call(Id peer, Peer relay, Consumer<Result<Ticket>> done) {
+    // A response without a ticket fails when the relay refuses this one.
+    Function<Accepted, Ticket> ticket =
+        it -> new Ticket(relay.endpoint(), it.ticket().orElse(Id.ZERO));
+    context.ask(
+        relay,
+        number -> new Call(number, peer, true, List.of()),
+        Accepted.class,
+        accepted -> done.accept(accepted.map(ticket)));
   }
 
   /** Uses up a ticket at this relay; empty if it is unknown, used or expired. */

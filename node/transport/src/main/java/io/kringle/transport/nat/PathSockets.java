@@ -2,6 +2,7 @@ package io.kringle.transport.nat;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.PathKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

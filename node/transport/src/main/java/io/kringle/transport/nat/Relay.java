@@ -5,6 +5,7 @@ import io.kringle.common.KeyedRateLimiter;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NatMessage.Accepted;
 import io.kringle.transport.nat.NatMessage.Call;

@@ -89,7 +89,7 @@ final class Connections implements ConnectionListener {
       sockets.open(
           to,
           Sockets.From.PREFERRED,
-          channel -> sockets.encryption().dial(channel, to, tls, connection),
+          channel -> sockets.encryption.dial(channel, to, tls, connection),
           failure -> {
             connection.fail(failure.reason());
             closed(connection);
@@ -99,7 +99,7 @@ final class Connections implements ConnectionListener {
 
   Connection accept(Channel channel) {
     Connection connection = Connection.accepted(context, this);
-    sockets.encryption().accept(channel, connection);
+    sockets.encryption.accept(channel, connection);
     return connection;
   }
 

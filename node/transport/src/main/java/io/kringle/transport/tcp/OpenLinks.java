@@ -60,8 +60,8 @@ final class OpenLinks implements Links {
         advertised.isDialable()
             ? Optional.of(advertised)
             : Sockets.remote(open.channel()).filter(any -> !open.path.isRelayed());
-    Path path = Path.valueOf(open.path.kind().name());
-    return new Link(open.peer(), path, address.stream().toList(), open.path.roundTrip());
+    return new Link(
+        open.peer(), open.path.kind(), address.stream().toList(), open.path.roundTrip());
   }
 
   @Override

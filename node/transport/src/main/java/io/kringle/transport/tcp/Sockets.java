@@ -63,7 +63,7 @@ final class Sockets {
       new IntegerUnixChannelOption("reuse-port", 1, 15);
 
   private final EventLoop loop;
-  private final Encryption encryption;
+  final Encryption encryption;
   private final boolean epoll;
   private final int connectMillis;
   private @Nullable InetSocketAddress listening;
@@ -139,10 +139,6 @@ final class Sockets {
     return sharesPort
         && dialled.localAddress() instanceof InetSocketAddress local
         && local.getPort() != Objects.requireNonNull(listening).getPort();
-  }
-
-  Encryption encryption() {
-    return encryption;
   }
 
   /** Creates another event loop to which the channels can move. */

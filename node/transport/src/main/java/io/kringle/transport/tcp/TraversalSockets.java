@@ -4,10 +4,10 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.Circuit;
 import io.kringle.transport.nat.NatTraversal;
-import io.kringle.transport.nat.PathKind;
 import io.kringle.transport.nat.PathSockets;
 import io.kringle.transport.tcp.path.CircuitSplicer;
 import io.kringle.transport.tcp.path.Preamble;
@@ -246,7 +246,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       boolean isPunched = own.kind() == Kind.PUNCH || other.kind() != Kind.ACCEPT;
       next.path.setKind(
           ticket.isPresent() ? PathKind.RELAYED : isPunched ? PathKind.PUNCHED : PathKind.DIRECT);
-      sockets.encryption().secure(opened, isServer, peer, next);
+      sockets.encryption.secure(opened, isServer, peer, next);
       opened.closeFuture().addListener(down -> inStep(() -> reportUnlessOpened(next)));
     }
 

@@ -3,6 +3,7 @@ package io.kringle.transport.nat;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;

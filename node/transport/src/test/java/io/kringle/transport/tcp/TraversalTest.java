@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.common.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Links.Path;
+import io.kringle.ring.PathKind;
 import io.kringle.transport.tcp.TestNode.Blob;
 import io.kringle.transport.tcp.TestNode.Numbered;
 import io.kringle.transport.tcp.TestNode.Secret;
@@ -87,8 +87,8 @@ class TraversalTest {
     a.node.send(b.self(), blob);
     eventually(() -> b.has(blob));
 
-    assertThat(a.pathTo(b)).contains(Path.RELAYED);
-    assertThat(b.pathTo(a)).contains(Path.RELAYED);
+    assertThat(a.pathTo(b)).contains(PathKind.RELAYED);
+    assertThat(b.pathTo(a)).contains(PathKind.RELAYED);
     assertThat(tap.seen()).doesNotContain(TEXT);
     a.node.send(relay.self(), blob);
     eventually(() -> relay.has(blob));
@@ -116,7 +116,7 @@ class TraversalTest {
     int[] sent = {1};
     eventually(
         () -> {
-          boolean isDone = a.pathTo(b).equals(Optional.of(Path.PUNCHED));
+          boolean isDone = a.pathTo(b).equals(Optional.of(PathKind.PUNCHED));
           if (a.node.stats().queuedBytes() < 1_000_000) {
             a.node.send(b.self(), ballast);
           }
@@ -126,7 +126,7 @@ class TraversalTest {
 
     eventually(() -> b.node.numbers().size() == sent[0]);
     assertThat(b.node.numbers()).isEqualTo(IntStream.range(0, sent[0]).boxed().toList());
-    assertThat(b.pathTo(a)).contains(Path.PUNCHED);
+    assertThat(b.pathTo(a)).contains(PathKind.PUNCHED);
     assertThat(a.node.on(t -> t.links().to(b.self().id())).orElseThrow().addresses())
         .containsExactly(b.node.endpoint());
     eventually(() -> relay.node.on(any -> relay.nat.stats().circuits()) == 0);
@@ -157,7 +157,7 @@ class TraversalTest {
         });
 
     eventually(() -> b.has(new Secret(TEXT)));
-    assertThat(a.pathTo(b)).contains(Path.DIRECT);
+    assertThat(a.pathTo(b)).contains(PathKind.DIRECT);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
@@ -71,7 +72,7 @@ final class TraversingNode implements World, RingView {
     return node.received.stream().anyMatch(each -> each.message().equals(message));
   }
 
-  Optional<Links.Path> pathTo(TraversingNode other) {
+  Optional<PathKind> pathTo(TraversingNode other) {
     return node.on(transport -> transport.links().to(other.self().id()).map(Links.Link::path));
   }
 

@@ -62,7 +62,7 @@ public final class Follower {
     }
     replica.followTime(append.time());
     replica.lease.grant(from, append.round(), append.lease());
-    applier.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
+    applier.compaction.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
     if (replica.isInstalling()) {
       reply(from, false, LogMessage.AppendReply.NOTHING, append.round());
       return;

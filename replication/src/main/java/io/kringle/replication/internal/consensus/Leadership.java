@@ -26,16 +26,16 @@ public final class Leadership {
   private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
+  public final ReadQueue reads = new ReadQueue();
+  public final Quorum members;
+  public final LeaderLease lease;
+  public final LeadershipTransfer transfer;
   private final Replica replica;
   private final ReplicationContext node;
   private final RoleTransitions roles;
   private final LogApplier applier;
   private final RecordConsistency consistency;
-  private final ReadQueue reads = new ReadQueue();
-  private final Quorum members;
-  private final LeaderLease lease;
   private final Replicator replicator;
-  private final LeadershipTransfer transfer;
   private final Placement placement;
 
   /** Index of this term's first entry. */
@@ -96,22 +96,6 @@ public final class Leadership {
     ownTerm = replica.term();
     members.followConfiguration();
     replica.append(new Entry.Noop(replica.term()));
-  }
-
-  public Quorum members() {
-    return members;
-  }
-
-  public ReadQueue reads() {
-    return reads;
-  }
-
-  public LeadershipTransfer transfer() {
-    return transfer;
-  }
-
-  public LeaderLease lease() {
-    return lease;
   }
 
   /** Whether everything that any leader has committed so far is applied. */

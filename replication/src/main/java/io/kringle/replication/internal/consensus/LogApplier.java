@@ -32,7 +32,7 @@ public final class LogApplier {
   private final ReplicationContext node;
   private final RecordMachine machine;
   private final Listener listener;
-  private final Compaction compaction;
+  final Compaction compaction;
   private final LogTrimmer trimmer;
 
   /** The half whose entries are skipped up to its split; set only during that catch-up. */
@@ -68,14 +68,6 @@ public final class LogApplier {
     this.listener = listener;
     this.compaction = new Compaction(replica, listener::needed);
     this.trimmer = new LogTrimmer(replica);
-  }
-
-  long needed() {
-    return compaction.needed();
-  }
-
-  void keep(long index) {
-    compaction.keep(index);
   }
 
   /** Truncates the log early if space is low; {@code members} is present at the leader. */
@@ -161,13 +153,12 @@ public final class LogApplier {
       compaction.applied(put.write().value().map(Bytes::size).orElse(0));
     } else if (entry instanceof Entry.AddItems items) {
       Optional<List<ClientMessage.MutationReply>> replies =
-          machine.ledgers().apply(index, items, configuration.arc());
+          machine.ledgers.apply(index, items, configuration.arc());
       replies.ifPresent(all -> all.forEach(outcomes));
       isIntact = replies.isPresent();
       items.payloads().forEach(payload -> compaction.applied(payload.size()));
     } else if (entry instanceof Entry.KeepItems keep) {
-      Optional<ClientMessage.Reply> reply =
-          machine.ledgers().apply(index, keep, configuration.arc());
+      Optional<ClientMessage.Reply> reply = machine.ledgers.apply(index, keep, configuration.arc());
       reply.ifPresent(outcomes);
       isIntact = reply.isPresent();
     } else if (entry instanceof Entry.ChangeCollection change) {
@@ -201,7 +192,7 @@ public final class LogApplier {
     if (machine.hasChanges()) {
       ArcStorage.Batch batch = node.storage.batch();
       effects.touched().addAll(machine.drain(batch));
-      machine.ledgers().drain(effects.added(), effects.kept());
+      machine.ledgers.drain(effects.added(), effects.kept());
       node.storage.commitReplayable(batch, replica::checked);
     }
   }

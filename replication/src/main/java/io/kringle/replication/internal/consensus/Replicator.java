@@ -116,7 +116,7 @@ final class Replicator {
   }
 
   private void send(MemberProgress progress, long previous, List<Bytes> entries) {
-    long needed = applier.needed();
+    long needed = applier.compaction.needed();
     progress.sentRound = reads.round();
     progress.sentCommit = replica.commit();
     progress.sentAt = node.world.now();

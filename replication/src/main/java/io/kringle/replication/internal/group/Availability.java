@@ -82,11 +82,9 @@ public final class Availability {
     probedAt = node.world.now();
     Optional<Leadership> lead = group.leadership();
     if (lead.isPresent()) {
-      for (Peer voter : replica.configuration().voters()) {
-        if (!node.liveness.isWatched(voter) && node.liveness.isReachable(voter)) {
-          lead.get().probe(voter);
-        }
-      }
+      replica.configuration().voters().stream()
+          .filter(voter -> !node.liveness.isWatched(voter) && node.liveness.isReachable(voter))
+          .forEach(lead.get()::probe);
     } else if (replica.leader().filter(leader -> !node.liveness.isWatched(leader)).isPresent()) {
       group.election.pingLeader();
     }

@@ -61,7 +61,7 @@ public final class Merges {
     @Nullable RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
       // The merge was proposed only after all members had this entry.
-      right.applyKnown(entry.prepared(), entry.preparedTerm());
+      right.applier.applyKnown(entry.prepared(), entry.preparedTerm());
     }
     return Optional.ofNullable(right)
         .map(group -> group.replica)
@@ -98,7 +98,7 @@ public final class Merges {
   public void learn(PastMerge merge, long arc, List<PastSplit> splits) {
     @Nullable RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
-      left.applyKnown(merge.index(), merge.term());
+      left.applier.applyKnown(merge.index(), merge.term());
     }
     known.keySet().retainAll(groups.keySet());
     @Nullable RaftGroup late = groups.get(arc);

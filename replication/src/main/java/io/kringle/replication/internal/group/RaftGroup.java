@@ -59,10 +59,10 @@ public final class RaftGroup implements RoleTransitions {
   public final AbsenceNotices absenceNotices;
   private final ReplicationContext node;
   private final Transfers transfers;
-  private final LogApplier applier;
+  final LogApplier applier;
   private final Repair repair;
   private final Audit audit;
-  private final Follower follower;
+  final Follower follower;
   private final SnapshotReceiver receiver;
   private Optional<Term> term = Optional.empty();
 
@@ -218,13 +218,9 @@ public final class RaftGroup implements RoleTransitions {
 
   // Events.
 
-  public void spaceChanged() {
-    follower.spaceChanged();
-  }
-
   /** Releases log entries, tombstones and expired data early if space is low. */
   void reclaimSpace() {
-    applier.trimLog(leadership().map(Leadership::members));
+    applier.trimLog(leadership().map(lead -> lead.members));
     service().ifPresent(RecordService::reclaimSpace);
   }
 
@@ -310,11 +306,6 @@ public final class RaftGroup implements RoleTransitions {
   void applyAll() {
     follow(replica.term(), Optional.empty());
     applier.commitTo(replica.log.last());
-  }
-
-  /** Applies the log up to an entry that is known to be committed, if the log has it. */
-  void applyKnown(long index, long raftTerm) {
-    applier.applyKnown(index, raftTerm);
   }
 
   /** Stops taking part, but leaves the records for another replica of the arc. */

@@ -124,16 +124,15 @@ public final class RecoverySurvey {
     }
     answers.forEach(answer -> newer(answer, own).ifPresent(obstacles::add));
     majority().ifPresent(obstacles::add);
-    answers.stream()
-        .filter(answer -> now.includes(answer.from()))
-        .filter(
-            answer -> answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent())
-        .map(
-            answer ->
-                "the replica of "
-                    + answer.from()
-                    + " is more up to date; recover the arc on that node")
-        .forEach(obstacles::add);
+    for (Response answer : answers) {
+      boolean isAhead =
+          answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent();
+      if (isAhead && now.includes(answer.from())) {
+        obstacles.add(
+            "the replica of %s is more up to date; recover the arc on that node"
+                .formatted(answer.from()));
+      }
+    }
     return obstacles;
   }
 

@@ -40,7 +40,7 @@ public final class SpaceMonitor {
     if (before == SpaceLevel.OK || node.spaceLevel() == SpaceLevel.OK) {
       node.world.report(event(node.space()));
     }
-    groups.all().forEach(RaftGroup::spaceChanged);
+    groups.all().forEach(group -> group.follower.spaceChanged());
   }
 
   private static Event event(StorageSpace space) {

@@ -117,13 +117,11 @@ public final class CollectionService {
                 reply instanceof CollectionRejected rejection
                     ? rejection
                     : new CollectionMessage.CollectionReply(Bytes.of(codec.encode(reply))));
-    guard(
-        collection,
-        () ->
-            ask.id()
-                .ifPresentOrElse(
-                    id -> handler.onCommand(collection, id, request, answer),
-                    () -> handler.onRequest(collection, request, answer)));
+    Runnable call =
+        ask.id().isPresent()
+            ? () -> handler.onCommand(collection, ask.id().get(), request, answer)
+            : () -> handler.onRequest(collection, request, answer);
+    guard(collection, call);
   }
 
   /** Tells the handler that a collection has items, unless the collection is closed. */

@@ -337,14 +337,14 @@ public final class MembershipChanger implements Leadership.Placement {
         .filter(voter -> !node.isSelf(voter) && isReady(now, voter))
         .reduce((one, other) -> from.isCloserTo(one.id(), other.id()) ? one : other)
         .ifPresentOrElse(
-            leadership.transfer()::begin,
+            leadership.transfer::begin,
             () -> neighbourhoods.around(now).ifPresent(around -> saveMajority(now, around)));
   }
 
   private void handOver(Peer successor) {
     rested = false;
     handedOverAt = node.world.now();
-    leadership.transfer().begin(successor);
+    leadership.transfer.begin(successor);
   }
 
   private boolean isCoolingDown() {

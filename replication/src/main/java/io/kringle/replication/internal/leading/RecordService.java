@@ -24,31 +24,31 @@ import java.util.function.Function;
  * wait until leadership is confirmed. It also runs expiry, sweeps and audits.
  */
 public final class RecordService {
+  public final CollectionService collections;
+  public final RestoreService restore;
   private final Replica replica;
   private final Leadership leadership;
   private final ReadQueue reads;
   private final Proposals proposals;
   private final LedgerService ledgerService;
-  private final CollectionService collectionService;
   private final RecordReader reader;
   private final ExpiryQueue expiry;
   private final RecordSweeper sweep;
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
-  private final RestoreService restore;
   private boolean wasRestoring;
 
   public RecordService(Replica replica, Leadership leadership) {
     this.replica = replica;
     this.leadership = leadership;
-    this.reads = leadership.reads();
-    this.proposals = new Proposals(replica, leadership.members());
+    this.reads = leadership.reads;
+    this.proposals = new Proposals(replica, leadership.members);
     this.ledgerService = new LedgerService(replica, proposals);
-    this.collectionService = new CollectionService(replica, leadership, proposals);
+    this.collections = new CollectionService(replica, leadership, proposals);
     this.reader = new RecordReader(replica, leadership, reads);
     this.expiry = new ExpiryQueue(replica, leadership);
-    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collectionService);
+    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collections);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
@@ -62,6 +62,10 @@ public final class RecordService {
     checkpointer.begin();
   }
 
+  public Audit.Judge auditor() {
+    return auditor;
+  }
+
   /**
    * Whether anything may be waiting for the arc's clock. Tombstones do not count: no caller can see
    * when they go, and an arc would not be silent for an hour after each delete.
@@ -70,25 +74,13 @@ public final class RecordService {
     return sweep.isInFirstPass()
         || expiry.hasDeadline()
         || ledgerService.hasDeadline()
-        || !collectionService.suspensions().isEmpty()
+        || !collections.suspensions().isEmpty()
         || replica.node.collectionHandlers.hasDeadline(replica.range());
   }
 
   /** Removes tombstones and expired data early if space is low. */
   public void reclaimSpace() {
     sweep.expedite();
-  }
-
-  public Audit.Judge auditor() {
-    return auditor;
-  }
-
-  public RestoreService restore() {
-    return restore;
-  }
-
-  public CollectionService collections() {
-    return collectionService;
   }
 
   /** Whether all earlier commits are applied and no restore is running; else nothing is served. */
@@ -127,13 +119,13 @@ public final class RecordService {
       Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     admit(
         ask.collection(),
-        () -> collectionService.handle(sender, ask, reply -> confirmReply(reply, done)),
+        () -> collections.handle(sender, ask, reply -> confirmReply(reply, done)),
         done);
   }
 
   public void delete(
       CollectionMessage.DeleteCollection request, Consumer<ClientMessage.Reply> done) {
-    admit(request.collection(), () -> collectionService.delete(request.collection(), done), done);
+    admit(request.collection(), () -> collections.delete(request.collection(), done), done);
   }
 
   private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
@@ -151,8 +143,8 @@ public final class RecordService {
       done.accept(new ClientMessage.Restoring());
     } else if (!isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-    } else if (leadership.transfer().isInFlight() || leadership.isMerging()) {
-      leadership.transfer().hold(() -> admit(id, write, done), done);
+    } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
+      leadership.transfer.hold(() -> admit(id, write, done), done);
     } else {
       write.run();
     }
@@ -179,7 +171,7 @@ public final class RecordService {
 
   /** To handlers and listeners, a restore looks like losing and regaining the leadership. */
   private void restartAfterRestoreStep() {
-    collectionService.end();
+    collections.end();
     ledgerService.clear();
     sweep.restart();
     replica.node.leadershipChanged();
@@ -233,7 +225,7 @@ public final class RecordService {
 
   /** Serves a read linearizably: under the lease, or else by {@link #readIndex}. */
   private void confirm(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
-    LeaderLease lease = leadership.lease();
+    LeaderLease lease = leadership.lease;
     if (!leadership.isCurrent() || !lease.isHeld()) {
       readIndex(request, done);
       return;
@@ -251,7 +243,7 @@ public final class RecordService {
 
   /** Serves a read once a majority has confirmed that this node still led when it arrived. */
   private void readIndex(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
-    if (leadership.members().mayReachMajority()) {
+    if (leadership.members.mayReachMajority()) {
       reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
       replica.touch();
     } else {
@@ -263,7 +255,7 @@ public final class RecordService {
   public void end() {
     ledgerService.end();
     proposals.end();
-    collectionService.end();
+    collections.end();
     reads.end();
     expiry.end();
     sweep.end();

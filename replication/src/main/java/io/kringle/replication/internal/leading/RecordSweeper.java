@@ -97,7 +97,7 @@ final class RecordSweeper {
 
   /** Starts the next round early if space is low. Called twice a second. */
   void expedite() {
-    if (!leadership.members().allHaveSpace()) {
+    if (!leadership.members.allHaveSpace()) {
       node.noteLowSpace();
     }
     if (idleSince.isPresent()

@@ -282,15 +282,13 @@ public final class RestoreService {
       Supplier<ClientMessage.Reply> reply, Consumer<ClientMessage.Reply> done) {
     Arc range = replica.range();
     pending++;
-    leadership
-        .reads()
-        .add(
-            to -> to.accept(replica.range().equals(range) ? reply.get() : new ClientMessage.Busy()),
-            replica.log.last(),
-            result -> {
-              pending--;
-              done.accept(result);
-            });
+    leadership.reads.add(
+        to -> to.accept(replica.range().equals(range) ? reply.get() : new ClientMessage.Busy()),
+        replica.log.last(),
+        result -> {
+          pending--;
+          done.accept(result);
+        });
     replica.touch();
   }
 }

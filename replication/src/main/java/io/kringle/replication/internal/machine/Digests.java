@@ -5,7 +5,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -54,11 +53,7 @@ public final class Digests {
   }
 
   public List<Long> sums() {
-    List<Long> values = new ArrayList<>(sums.length);
-    for (long sum : sums) {
-      values.add(sum);
-    }
-    return values;
+    return Arrays.stream(sums).boxed().toList();
   }
 
   /** Returns the range of a part. */

@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 public final class RecordMachine {
   private final WriteBuffer buffer;
-  private final LedgerMachine ledgers;
+  public final LedgerMachine ledgers;
   private TombstoneWatermark watermark;
 
   /** The state of a key without a record, under the current watermark. */
@@ -42,10 +42,6 @@ public final class RecordMachine {
     this.ledgers = new LedgerMachine(buffer);
     this.watermark = watermark;
     this.absent = StoredState.absent(watermark);
-  }
-
-  public LedgerMachine ledgers() {
-    return ledgers;
   }
 
   /** Returns the watermark of the collected tombstones, as applied. */

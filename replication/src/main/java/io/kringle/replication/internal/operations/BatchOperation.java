@@ -97,14 +97,10 @@ final class BatchOperation {
           .orElse(unknown)
           .add(item);
     }
-    known.forEach(this::send);
+    known.forEach((leader, theirs) -> new BatchPart(this, leader, theirs).next());
     if (!unknown.isEmpty()) {
       locate(unknown, all);
     }
-  }
-
-  private void send(Peer leader, List<Item> theirs) {
-    new BatchPart(this, leader, theirs).next();
   }
 
   /**
@@ -139,7 +135,7 @@ final class BatchOperation {
       List<Item> side = i < middle ? before : after;
       (arc.contains(item.id) ? here : side).add(item);
     }
-    send(located.leader(), here);
+    new BatchPart(this, located.leader(), here).next();
     if (all) {
       // Continue clockwise from the end of this arc, which no other arc crosses.
       after.addAll(before);

@@ -76,11 +76,11 @@ public final class OperationServer {
     onLeader(
         BackupMessage.TakeStep.class,
         BackupMessage.TakeStep::at,
-        (here, request, reply) -> here.restore().step(request, reply));
+        (here, request, reply) -> here.restore.step(request, reply));
     onLeader(
         BackupMessage.WriteRows.class,
         BackupMessage.WriteRows::at,
-        (here, request, reply) -> here.restore().write(request, reply));
+        (here, request, reply) -> here.restore.write(request, reply));
     on(BackupMessage.ReadPage.class, this::readPage);
     on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, groups)::create);
     UpdateTurns turns = new UpdateTurns(node.world, this);
@@ -150,7 +150,7 @@ public final class OperationServer {
 
   /** Returns the collections of the arc of an id, under the conditions of {@link #settled}. */
   Optional<CollectionService> collections(Id id) {
-    return settled(id).map(RecordService::collections);
+    return settled(id).map(here -> here.collections);
   }
 
   /** Reads a page from the local replica; empty if there is none, or it is corrupt. */
@@ -196,7 +196,7 @@ public final class OperationServer {
   List<Suspension> suspensions() {
     return groups.all().stream()
         .flatMap(group -> group.service().stream())
-        .flatMap(service -> service.collections().suspensions().stream())
+        .flatMap(service -> service.collections.suspensions().stream())
         .toList();
   }
 

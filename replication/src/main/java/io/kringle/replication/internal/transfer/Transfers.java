@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules this node's outgoing snapshots, within the configured concurrency and byte rate. Active
@@ -142,17 +141,14 @@ public final class Transfers {
     }
   }
 
-  private void used(@Nullable Slot slot) {
-    if (slot != null && !slot.repeats) {
-      slot.usedAt = world.now();
-    }
-  }
-
   private void turn() {
     scheduled = false;
     Sender next = ready.poll();
     if (next != null) {
-      used(slots.get(next));
+      Slot slot = slots.get(next);
+      if (slot != null && !slot.repeats) {
+        slot.usedAt = world.now();
+      }
       long pause = (long) (next.proceed() * NANOS / limits.bytesPerSecond());
       freeAt = Math.max(freeAt, world.now()) + pause;
     }

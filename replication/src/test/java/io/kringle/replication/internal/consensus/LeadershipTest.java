@@ -107,7 +107,7 @@ final class LeadershipTest {
     here.save();
     accept(A, 3, 0);
     List<ClientMessage.Reply> answers = new ArrayList<>();
-    leadership.reads().add(done -> done.accept(new ClientMessage.Busy()), 3, answers::add);
+    leadership.reads.add(done -> done.accept(new ClientMessage.Busy()), 3, answers::add);
     here.save();
     accept(A, 3, 0);
     assertThat(answers).as("it may have said so before").isEmpty();
@@ -120,17 +120,17 @@ final class LeadershipTest {
   void writeHeldDuringLeadershipTransferRunsWhenTransferFails() {
     here.save();
     accept(A, 3, 0);
-    leadership.transfer().begin(B);
+    leadership.transfer.begin(B);
     List<String> begun = new ArrayList<>();
     List<ClientMessage.Reply> turnedAway = new ArrayList<>();
-    leadership.transfer().hold(() -> begun.add("write"), turnedAway::add);
+    leadership.transfer.hold(() -> begun.add("write"), turnedAway::add);
     leadership.turnEnded();
     assertThat(begun).isEmpty();
     here.world.run(Duration.ofMillis(1_100));
     leadership.turnEnded();
     assertThat(begun).hasSize(1);
-    leadership.transfer().begin(B);
-    leadership.transfer().hold(() -> begun.add("write"), turnedAway::add);
+    leadership.transfer.begin(B);
+    leadership.transfer.hold(() -> begun.add("write"), turnedAway::add);
     leadership.end();
     assertThat(begun).hasSize(1);
     assertThat(turnedAway).containsExactly(new ClientMessage.NotLeader(Optional.of(B), List.of()));
@@ -139,13 +139,13 @@ final class LeadershipTest {
   @Test
   void leaseExpiresOnLeaderEarlierThanOnVoters() {
     accept(A, 3, 0);
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
     lease();
-    assertThat(leadership.lease().isHeld()).isTrue();
+    assertThat(leadership.lease.isHeld()).isTrue();
     here.world.run(Duration.ofMillis(88));
-    assertThat(leadership.lease().isHeld()).isTrue();
+    assertThat(leadership.lease.isHeld()).isTrue();
     here.world.run(Duration.ofMillis(1));
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
   }
 
   @Test
@@ -154,7 +154,7 @@ final class LeadershipTest {
     here.save();
     answer(A, 3, round, false);
     answer(B, 3, round - 1, true);
-    assertThat(leadership.lease().isHeld()).as("one did not grant it, one did before").isFalse();
+    assertThat(leadership.lease.isHeld()).as("one did not grant it, one did before").isFalse();
   }
 
   /** It is suspended after the read, and another member leads when it goes on. */
@@ -162,7 +162,7 @@ final class LeadershipTest {
   void leaseExpiresWhileLeaderIsStalled() {
     lease();
     here.world.stall(Duration.ofMillis(89));
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
   }
 
   @Test
@@ -170,11 +170,11 @@ final class LeadershipTest {
     lease();
     here.world.run(Duration.ofMillis(40));
     here.world.take(LogMessage.Append.class, B);
-    leadership.lease().use();
+    leadership.lease.use();
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(LogMessage.Append.class, B)).as("a young one").isEmpty();
     here.world.run(Duration.ofMillis(10));
-    leadership.lease().use();
+    leadership.lease.use();
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(LogMessage.Append.class, B))
         .singleElement()
@@ -186,24 +186,24 @@ final class LeadershipTest {
     lease();
     leadership.change(
         new Entry.ChangeMembers(2, peer(1), List.of(peer(1), A, B, peer(4)), List.of()));
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
   }
 
   @Test
   void leaderHoldsNoLeaseAfterSendingTimeoutNow() {
     lease();
     here.world.run(Duration.ofMillis(5));
-    leadership.transfer().begin(A);
+    leadership.transfer.begin(A);
     leadership.appended(
         A,
         new LogMessage.AppendReply(
             ARC, 1, 2, true, 3, 3, 1, true, Optional.empty(), true, false, false));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
     here.world.run(Duration.ofSeconds(2));
     lease();
-    assertThat(leadership.lease().isHeld()).isFalse();
+    assertThat(leadership.lease.isHeld()).isFalse();
   }
 
   private int entriesFor(Peer member) {
@@ -271,7 +271,7 @@ final class LeadershipTest {
   @Test
   void sendsEntriesToTransferTargetWithoutDelay() {
     settle(A, B);
-    leadership.transfer().begin(B);
+    leadership.transfer.begin(B);
     here.replica.append(new Entry.Noop(2));
     here.world.run(Duration.ZERO);
     assertThat(entriesFor(B)).isEqualTo(1);

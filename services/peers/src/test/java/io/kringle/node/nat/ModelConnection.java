@@ -1,6 +1,6 @@
 package io.kringle.node.nat;
 
-import io.kringle.transport.nat.PathKind;
+import io.kringle.ring.PathKind;
 import java.util.List;
 
 /** Models a connection between two nodes, after its handshake. */

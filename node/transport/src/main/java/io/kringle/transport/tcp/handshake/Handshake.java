@@ -69,26 +69,19 @@ public final class Handshake {
       out.writeByte(SIDE_HELLO).writeShort(0).writeByte(protocol.length).writeBytes(protocol);
       writeHello(out, side.hello());
     } else if (greeting instanceof Refusal refusal) {
-      writeKind(out, refusal);
-      out.writeBytes(printable(refusal.reason()).getBytes(UTF_8));
+      int kind = refusal.permanent() ? PERMANENT_REFUSAL : REFUSAL;
+      out.writeByte(refusal.ring().isPresent() ? OTHER_RING : kind).writeShort(0);
+      refusal
+          .ring()
+          .ifPresent(it -> out.writeBytes(it.id().toBytes()).writeBoolean(it.provisional()));
+      writeReason(out, refusal.reason());
     } else if (greeting instanceof Greeting.InUse refused) {
-      out.writeByte(DUPLICATE).writeShort(0);
-      out.writeBytes(printable(refused.reason()).getBytes(UTF_8));
+      writeReason(out.writeByte(DUPLICATE).writeShort(0), refused.reason());
     } else if (greeting instanceof Greeting.Unreachable refused) {
       out.writeByte(UNREACHABLE).writeShort(0).writeBoolean(refused.certain());
-      out.writeBytes(printable(refused.reason()).getBytes(UTF_8));
+      writeReason(out, refused.reason());
     }
     out.setShort(start + HEADER - 2, out.writerIndex() - start - HEADER);
-  }
-
-  private static void writeKind(ByteBuf out, Refusal refusal) {
-    if (refusal.ring().isPresent()) {
-      OtherRing ring = refusal.ring().get();
-      out.writeByte(OTHER_RING).writeShort(0);
-      out.writeBytes(ring.id().toBytes()).writeBoolean(ring.provisional());
-    } else {
-      out.writeByte(refusal.permanent() ? PERMANENT_REFUSAL : REFUSAL).writeShort(0);
-    }
   }
 
   private static void writeHello(ByteBuf out, Hello hello) {
@@ -103,6 +96,10 @@ public final class Handshake {
 
   private static void writeId(ByteBuf out, Optional<Id> id) {
     out.writeBoolean(id.isPresent()).writeBytes(id.orElse(Id.ZERO).toBytes());
+  }
+
+  private static void writeReason(ByteBuf out, String reason) {
+    out.writeBytes(printable(reason).getBytes(UTF_8));
   }
 
   /** Reads a greeting; empty until all of it has arrived. */

@@ -1,6 +1,6 @@
 package io.kringle.transport.tcp.path;
 
-import io.kringle.transport.nat.PathKind;
+import io.kringle.ring.PathKind;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.kringle.transport.nat;
+package io.kringle.ring;
 
 /** The route of a connection: direct, through a punched hole in a NAT, or through a relay. */
 public enum PathKind {
