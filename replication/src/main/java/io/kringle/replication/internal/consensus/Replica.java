@@ -15,6 +15,7 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
