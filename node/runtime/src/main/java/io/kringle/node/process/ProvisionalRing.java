@@ -90,6 +90,7 @@ final class ProvisionalRing implements RingListener {
   private void abandon(Runnable done) {
     isAbandoning = true;
     node.replication()
+        .handover()
         .handOver(
             () -> {
               if (node.replication().isEmpty()) {
