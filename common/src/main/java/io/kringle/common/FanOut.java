@@ -14,6 +14,7 @@ final class FanOut<T, R> {
   private final Consumer<Result<List<R>>> done;
   private final Map<Integer, R> results = new TreeMap<>();
   private int started;
+  private boolean isStarting;
   private boolean isFinished;
 
   FanOut(
@@ -28,12 +29,18 @@ final class FanOut<T, R> {
   }
 
   void proceed() {
+    // An operation that completes at once returns to the loop below, so the stack does not grow.
+    if (isStarting) {
+      return;
+    }
+    isStarting = true;
     while (!isFinished && started < inputs.size() && started - results.size() < concurrency) {
       int index = started++;
       operation
           .apply(inputs.get(index))
           .start(result -> result.proceed(this::finish, value -> collect(index, value)));
     }
+    isStarting = false;
     if (results.size() == inputs.size()) {
       finish(Result.ok(List.copyOf(results.values())));
     }

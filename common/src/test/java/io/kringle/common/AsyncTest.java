@@ -3,6 +3,7 @@ package io.kringle.common;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -47,5 +48,12 @@ final class AsyncTest {
     Async.all(List.of(1, 2), 1, Async::of).start(results::add);
     Async.all(List.of(), 0, input -> operation).start(results::add);
     assertThat(results).containsExactly(Result.ok(List.of(1, 2)), Result.ok(List.of()));
+  }
+
+  @Test
+  void allDoesNotOverflowTheStackIfOperationsCompleteAtOnce() {
+    List<Integer> inputs = Collections.nCopies(100_000, 7);
+    Async.all(inputs, 1, Async::of).start(results::add);
+    assertThat(results).containsExactly(Result.ok(inputs));
   }
 }

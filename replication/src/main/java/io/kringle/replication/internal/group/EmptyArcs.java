@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
-import io.kringle.common.Parallel;
 import io.kringle.common.Result;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.internal.ReplicationContext;
@@ -46,7 +46,7 @@ public final class EmptyArcs {
    */
   public void create(BackupMessage.CreateEmpty request, Consumer<ClientMessage.Reply> reply) {
     Message query = new ClientMessage.ConfigurationRequest(request.arc(), request.range().from());
-    Parallel.<Peer, Result<Message>>forEach(
+    Callbacks.<Peer, Result<Message>>gather(
         node.ring.leafSet().peers(),
         (peer, done) -> node.routing.ask(peer, query, ONCE, done),
         results -> decide(request, results.stream().anyMatch(EmptyArcs::hasReplica), reply));

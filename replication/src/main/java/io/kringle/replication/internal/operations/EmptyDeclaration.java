@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
-import io.kringle.common.Parallel;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
@@ -62,7 +62,7 @@ final class EmptyDeclaration {
             .distinct()
             .toList();
     // One arc that remembers is enough, so a failure is no reason to leave the range unusable.
-    Parallel.<Id, Result<ClientMessage.Reply>>forEach(
+    Callbacks.<Id, Result<ClientMessage.Reply>>gather(
         starts,
         (at, answered) ->
             client.execute(

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.common.Parallel;
+import io.kringle.common.Callbacks;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Suspension;
@@ -283,7 +283,7 @@ public final class OperationServer {
 
   /** Drops leader hints, as the caller must look up several leaders. */
   private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
-    Parallel.forEach(
+    Callbacks.gather(
         all.writes(),
         this::write,
         each ->
@@ -299,7 +299,7 @@ public final class OperationServer {
   }
 
   private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
-    Parallel.forEach(
+    Callbacks.gather(
         all.adds(),
         this::serve,
         each ->
