@@ -39,6 +39,28 @@ class EventStreamOfProcessTest {
   private static Processes processes;
   private static JvmNode node;
 
+  /** Counts the messages that a stream has delivered, and those that it has reported as missed. */
+  private static final class Tally {
+    private final BufferedReader events;
+    int heard;
+    long missed;
+
+    Tally(BufferedReader events) {
+      this.events = events;
+    }
+
+    void readEvent() throws IOException {
+      for (long before = heard + missed; heard + missed == before; ) {
+        String line = events.readLine();
+        assertThat(line).as("the next line of the stream").isNotNull();
+        heard += line.equals("event: message") ? 1 : 0;
+        if (line.contains("\"missed\":")) {
+          missed += Long.parseLong(line.replaceAll(".*\"missed\":(\\d+).*", "$1"));
+        }
+      }
+    }
+  }
+
   @BeforeAll
   static void startOne() {
     processes = new Processes(directory);
@@ -51,7 +73,7 @@ class EventStreamOfProcessTest {
   }
 
   @Test
-  void stalledReaderUsesBoundedMemoryAndIsToldOfMissedMessages() throws IOException {
+  void slowReaderUsesBoundedMemoryAndIsToldOfMissedMessages() throws IOException {
     Endpoint at = Endpoint.parse(node.http());
     byte[] large = new byte[LARGE];
     Arrays.fill(large, (byte) 'x');
@@ -66,24 +88,26 @@ class EventStreamOfProcessTest {
               new InputStreamReader(slow.getInputStream(), StandardCharsets.UTF_8), 1 << 16);
       assertThat(events.readLine()).startsWith("HTTP/1.1 200");
       Web web = new Web(node);
-      for (int i = 0; i < LARGE_MESSAGES; i++) {
+      Tally tally = new Tally(events);
+      for (int i = 1; i <= LARGE_MESSAGES; i++) {
         assertThat(
                 Web.send(web.at("/v1/topics/large").POST(BodyPublishers.ofByteArray(large)))
                     .statusCode())
             .isEqualTo(202);
-      }
-
-      int heard = 0;
-      long missed = 0;
-      while (heard + missed < LARGE_MESSAGES) {
-        String line = events.readLine();
-        heard += line.equals("event: message") ? 1 : 0;
-        if (line.contains("\"missed\":")) {
-          missed += Long.parseLong(line.replaceAll(".*\"missed\":(\\d+).*", "$1"));
+        // The node disconnects a reader that takes nothing for a minute, and a busy machine needs
+        // longer for this loop.
+        if (i % 25 == 0) {
+          tally.readEvent();
         }
       }
-      assertThat(heard + missed).isEqualTo(LARGE_MESSAGES);
-      assertThat(heard).as("what is kept, which is 64 MiB, and a little more").isBetween(60, 130);
+
+      while (tally.heard + tally.missed < LARGE_MESSAGES) {
+        tally.readEvent();
+      }
+      assertThat(tally.heard + tally.missed).isEqualTo(LARGE_MESSAGES);
+      assertThat(tally.heard)
+          .as("what is kept, which is 64 MiB, and a little more")
+          .isBetween(60, 130);
     }
     assertThat(node.isAlive()).isTrue();
   }
