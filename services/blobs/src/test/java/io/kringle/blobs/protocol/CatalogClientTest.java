@@ -58,7 +58,11 @@ class CatalogClientTest {
               }
               return null;
             });
-    World world = proxy(World.class, (self, now, none) -> 0L);
+    World world =
+        proxy(
+            World.class,
+            (self, method, arguments) ->
+                method.isDefault() ? InvocationHandler.invokeDefault(self, method, arguments) : 0L);
     ServiceClient client =
         ReplicatedService.of(CollectionKind.BLOBS, context -> new ServiceState() {})
             .start(new ServiceHost(world, null, null, catalog))
