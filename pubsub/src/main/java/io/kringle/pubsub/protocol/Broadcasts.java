@@ -77,7 +77,6 @@ public final class Broadcasts {
     this.world = world;
     this.ring = ring;
     this.routing = routing;
-
     this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), gone -> {});
     this.numbers = world.random().nextLong() >>> 2;
     routing.onDeliver(

@@ -123,7 +123,6 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   /** A registration of a listener; the same listener may have several. */
   private static final class Handler {
-
     private final Consumer<BroadcastMessage> handler;
     private final Executor lane;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -131,7 +130,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
     private Handler(Consumer<BroadcastMessage> handler, Handlers where) {
       this.handler = handler;
-      this.lane = where.inOrder("a handler of broadcasts");
+      this.lane = where.forListener("a handler of broadcasts");
     }
 
     /** Called in steps of the node only. */

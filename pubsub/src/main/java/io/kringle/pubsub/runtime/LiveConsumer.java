@@ -48,7 +48,7 @@ abstract class LiveConsumer {
     this.topic = topic;
     this.handler = handler;
     this.name = name;
-    this.lane = topics.handlers().inOrder(name);
+    this.lane = topics.handlers().forListener(name);
   }
 
   /** Subscribes or joins, in a step of the node. */

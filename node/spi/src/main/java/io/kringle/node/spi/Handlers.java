@@ -29,6 +29,25 @@ public interface Handlers {
   Executor inOrder(String handler);
 
   /**
+   * Like {@link #inOrder}, for listeners whose exceptions have no consequence. They are logged even
+   * on the event loop and in a simulation.
+   */
+  // Justification for the broad catch: a failure of the application must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  default Executor forListener(String handler) {
+    Executor lane = inOrder(handler);
+    return call ->
+        lane.execute(
+            () -> {
+              try {
+                call.run();
+              } catch (RuntimeException thrown) {
+                failed(handler, thrown);
+              }
+            });
+  }
+
+  /**
    * Returns an executor that runs up to {@code limit} calls of one handler at a time, until a
    * stopping node interrupts its handlers.
    */
