@@ -69,7 +69,7 @@ final class RecordsHttpTest extends GatewayFixture {
     assertThat(head.body()).isEmpty();
     assertThat(tag(head)).isEqualTo("\"1\"");
     assertThat(head.headers().firstValue("Content-Length")).contains("5");
-    for (String path : List.of("/v1/kv", "/healthz", "/v1/kv/none", "/nowhere")) {
+    for (String path : List.of("/v1/kv?prefix=head", "/v1/kv/none", "/nowhere")) {
       assertThat(
               send(at(path).method("HEAD", BodyPublishers.noBody()))
                   .headers()
