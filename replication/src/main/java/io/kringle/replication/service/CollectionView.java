@@ -1,9 +1,11 @@
 package io.kringle.replication.service;
 
+import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.KeyScan;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -39,7 +41,7 @@ public final class CollectionView {
   private final Id collection;
 
   /** The uncommitted state of items; an empty item is a removal. */
-  private final NavigableMap<String, Proposed> inFlight = new TreeMap<>();
+  private final NavigableMap<String, Proposed> inFlight = new TreeMap<>(KeyScan.ORDER);
 
   /** The number of proposed changes, and of committed ones. */
   private long changes;
@@ -204,7 +206,10 @@ public final class CollectionView {
         : staged.item().filter(type::isInstance).map(type::cast);
   }
 
-  /** Returns at most {@code max} items of a type and prefix, in key order, from {@code from} on. */
+  /**
+   * Returns at most {@code max} items of a type and prefix, in the UTF-8 order of their keys, from
+   * {@code from} on.
+   */
   public <T extends Message> List<Found<T>> from(
       Class<T> type, String prefix, String from, int max) {
     return stream(type, prefix, from, max).toList();
@@ -225,50 +230,85 @@ public final class CollectionView {
     // of all items first checks whether there is any.
     int firstBytes =
         max == Integer.MAX_VALUE ? 1 : (int) Math.min(PAGE_BYTES, (long) max * DEFAULT_BYTES);
+    KeyRange range = new KeyRange(prefix, KeyScan.ORDER.compare(from, prefix) > 0 ? from : prefix);
     return Stream.iterate(
-            Optional.of(page(type, prefix, before(from), firstBytes)),
+            Optional.of(page(type, range, before(range.start()), firstBytes)),
             Optional::isPresent,
-            page -> page.flatMap(Page::last).map(last -> page(type, prefix, last, PAGE_BYTES)))
+            page -> page.flatMap(Page::last).map(last -> page(type, range, last, PAGE_BYTES)))
         .flatMap(page -> page.orElseThrow().items().entrySet().stream())
         .filter(each -> type.isInstance(each.getValue()))
         .map(each -> new Found<>(each.getKey(), type.cast(each.getValue())))
         .limit(max);
   }
 
+  /** The keys with a prefix, from {@code start} on. The empty prefix leaves out the receipts. */
+  private record KeyRange(String prefix, String start) {
+    boolean startsAfter(String key) {
+      return KeyScan.ORDER.compare(key, start) < 0;
+    }
+
+    boolean contains(String key) {
+      return !startsAfter(key)
+          && key.startsWith(prefix)
+          && !(prefix.isEmpty() && key.startsWith(Names.RESERVED));
+    }
+
+    boolean reaches(String key) {
+      return startsAfter(key) || contains(key);
+    }
+  }
+
   /** Items by key, and the key after which the next page starts, if there may be one. */
   private record Page(Map<String, Message> items, Optional<String> last) {}
 
-  private Page page(Class<? extends Message> type, String prefix, String after, int maxBytes) {
+  private Page page(Class<? extends Message> type, KeyRange range, String after, int maxBytes) {
     List<ItemCollections.Item> stored = collections.items(collection, after, maxBytes);
-    String last = stored.isEmpty() ? prefix + '\uffff' : stored.get(stored.size() - 1).key();
-    Map<String, Message> items = new TreeMap<>();
+    Optional<String> last =
+        stored.isEmpty() ? Optional.empty() : Optional.of(stored.get(stored.size() - 1).key());
+    Map<String, Message> items = new TreeMap<>(KeyScan.ORDER);
     for (ItemCollections.Item item : stored) {
-      if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
+      if (range.contains(item.key()) && !inFlight.containsKey(item.key())) {
         new EncodedItem(item.key(), item.value(), codec)
             .read(type)
             .ifPresent(value -> items.put(item.key(), value));
       }
     }
-    inFlight
-        .subMap(after, false, last, true)
-        .forEach(
-            (key, proposed) ->
-                proposed
-                    .item()
-                    .filter(any -> key.startsWith(prefix))
-                    .ifPresent(value -> items.put(key, value)));
-    return new Page(
-        items, Optional.of(last).filter(key -> !stored.isEmpty() && key.startsWith(prefix)));
+    Map<String, Proposed> proposed =
+        last.map(end -> inFlight.subMap(after, false, end, true))
+            .orElseGet(() -> inFlight.tailMap(after, false));
+    for (Map.Entry<String, Proposed> each : proposed.entrySet()) {
+      if (range.contains(each.getKey())) {
+        each.getValue().item().ifPresent(value -> items.put(each.getKey(), value));
+      } else if (!range.startsAfter(each.getKey())) {
+        break;
+      }
+    }
+    return new Page(items, last.filter(range::reaches));
   }
 
-  /** Returns a key that directly precedes {@code key}, among the keys in use. */
+  /** Returns a key shortly before {@code key}, or the empty key, which no item has. */
   private static String before(String key) {
-    int last = key.length() - 1;
-    return key.substring(0, last) + (char) (key.charAt(last) - 1) + '\uffff';
+    if (key.isEmpty()) {
+      return key;
+    }
+    int last = key.codePointBefore(key.length());
+    String head = key.substring(0, key.length() - Character.charCount(last));
+    int previous = last - 1 == Character.MAX_SURROGATE ? Character.MIN_SURROGATE - 1 : last - 1;
+    return last == 0 ? head : head + Character.toString(previous) + Names.RESERVED;
   }
 
-  /** Proposes a batch, which this view then reflects. Returns the failure if it is rejected. */
+  /**
+   * Proposes a batch, which this view then reflects. Returns the failure if it is rejected, which
+   * is {@code INVALID} unless all its keys are {@linkplain Names names}.
+   */
   public Optional<Failure> change(WriteBatch batch) {
+    for (String key : batch.items.keySet()) {
+      Optional<String> violation = Names.validate(key);
+      if (violation.isPresent()) {
+        return Optional.of(
+            Failure.of(Failure.Kind.INVALID, "the key of an item " + violation.get()));
+      }
+    }
     return recorder.isPresent() && batch.response.isPresent()
         ? recorder.get().apply(batch, batch.response.get())
         : propose(batch);

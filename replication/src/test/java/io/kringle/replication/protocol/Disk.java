@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 /** A disk in memory: what is not flushed when its node dies may be lost, from some batch on. */
 public final class Disk {
   private static final Comparator<ArcStorage.RecordKey> ORDER =
-      Comparator.comparing(ArcStorage.RecordKey::id).thenComparing(ArcStorage.RecordKey::key);
+      Comparator.comparing(ArcStorage.RecordKey::id)
+          .thenComparing(ArcStorage.RecordKey::key, KeyScan.ORDER);
 
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
@@ -294,7 +295,7 @@ public final class Disk {
       }
       Comparator<RecordKey> clockwise =
           Comparator.<RecordKey, Id>comparing(key -> key.id().minus(arc.from()))
-              .thenComparing(RecordKey::key);
+              .thenComparing(RecordKey::key, KeyScan.ORDER);
       all.sort(Map.Entry.comparingByKey(clockwise));
       List<StoredRecord> found = new ArrayList<>();
       int bytes = 0;

@@ -14,6 +14,7 @@ import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Echo;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -30,6 +31,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +171,73 @@ final class ReplicatedServiceTest {
 
   private ServiceClient client() {
     return services.get(sender).client();
+  }
+
+  private <T> T withItems(Function<CollectionView, T> action) {
+    List<T> results = new ArrayList<>();
+    services.get(leader()).with(ID, state -> results.add(action.apply(state.context.items())));
+    return results.get(0);
+  }
+
+  private Optional<Failure> put(String... keys) {
+    return withItems(
+        items -> {
+          WriteBatch batch = items.batch();
+          List.of(keys).forEach(key -> batch.put(key, new Sum(1)));
+          return items.change(batch);
+        });
+  }
+
+  /** Stores items, and checks a scan both before and after their commit. */
+  private void assertScan(List<String> stored, String prefix, String from, String... expected) {
+    assertThat(put(stored.toArray(String[]::new))).isEmpty();
+    for (int i = 0; i < 2; i++) {
+      for (int max : List.of(100, Integer.MAX_VALUE)) {
+        List<CollectionView.Found<Sum>> found =
+            withItems(items -> items.from(Sum.class, prefix, from, max));
+        assertThat(found).extracting(CollectionView.Found::key).containsExactly(expected);
+      }
+      cluster.run(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void aScanWithoutAPrefixFindsAllItemsButNoReceipt() {
+    call(new Add(1));
+
+    assertScan(List.of("a", "z"), "", "", "a", "sum", "z");
+  }
+
+  @Test
+  void aScanReturnsKeysInUtf8Order() {
+    assertScan(List.of("k😀", "kＡ"), "k", "k", "kＡ", "k😀");
+  }
+
+  @Test
+  void aScanIsNotEndedByAKeyBeforeItsPrefix() {
+    assertScan(List.of("a😀", "b", "b1", "c"), "b", "b", "b", "b1");
+  }
+
+  @Test
+  void aScanContinuesAfterAKey() {
+    assertScan(List.of("k1", "k10", "k2"), "k", "k1\0", "k10", "k2");
+  }
+
+  @Test
+  void aScanThatStartsBeforeItsPrefixFindsItsItems() {
+    assertScan(List.of("a", "k1"), "k", "a", "k1");
+  }
+
+  @Test
+  void aScanThatStartsBehindItsPrefixIsEmpty() {
+    assertScan(List.of("k1"), "k", "x");
+  }
+
+  @Test
+  void aMalformedKeyIsRejected() {
+    for (String key : List.of("", "k\ud83d", "k".repeat(1_025))) {
+      assertThat(put(key).map(Failure::kind)).contains(Failure.Kind.INVALID);
+    }
   }
 
   @Test
