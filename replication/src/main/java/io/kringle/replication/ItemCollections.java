@@ -36,6 +36,9 @@ public interface ItemCollections {
   /** The maximum size of one change, including keys. */
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;
 
+  /** The maximum size of an encoded request or reply. With its envelope, it can be routed. */
+  int MAX_MESSAGE_BYTES = 975 * 1024;
+
   /** The rejection of a change while too many others are pending, which soon passes. */
   Failure BUSY =
       Failure.of(

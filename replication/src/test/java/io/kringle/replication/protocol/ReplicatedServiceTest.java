@@ -12,6 +12,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Echo;
+import io.kringle.replication.protocol.ServiceMessages.Fetch;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
 import io.kringle.replication.service.CollectionView;
@@ -117,6 +118,7 @@ final class ReplicatedServiceTest {
               .command(Add.class, State::add)
               .command(Echo.class, (state, echo) -> Result.ok(echo))
               .query(Get.class, (state, get) -> Result.ok(state.sum()))
+              .query(Fetch.class, (state, fetch) -> Result.ok(echo(fetch.bytes())))
               .longPoll(Await.class, State::await)
               .start(node.serviceHost()));
     }
@@ -171,6 +173,10 @@ final class ReplicatedServiceTest {
 
   private ServiceClient client() {
     return services.get(sender).client();
+  }
+
+  private static Echo echo(int bytes) {
+    return new Echo(Bytes.of(new byte[bytes]));
   }
 
   private <T> T withItems(Function<CollectionView, T> action) {
@@ -238,6 +244,18 @@ final class ReplicatedServiceTest {
     for (String key : List.of("", "k\ud83d", "k".repeat(1_025))) {
       assertThat(put(key).map(Failure::kind)).contains(Failure.Kind.INVALID);
     }
+  }
+
+  @Test
+  void aResponseThatFitsNoMessageIsTooLarge() {
+    assertThat(call(new Fetch(900 << 10)).isOk()).isTrue();
+    assertThat(kind(call(new Fetch(2 << 20)))).isEqualTo(Failure.Kind.TOO_LARGE);
+  }
+
+  @Test
+  void aRequestThatFitsNoMessageIsTooLarge() {
+    assertThat(kind(call(echo(2 << 20)))).isEqualTo(Failure.Kind.TOO_LARGE);
+    assertThat(services.get(leader()).loaded()).isEmpty();
   }
 
   @Test

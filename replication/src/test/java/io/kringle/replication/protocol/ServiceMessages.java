@@ -21,11 +21,14 @@ public final class ServiceMessages {
   /** A query. */
   public record Get() implements LeaderRequest<Sum> {}
 
+  /** A query with a large response. */
+  public record Fetch(int bytes) implements LeaderRequest<Echo> {}
+
   /** A long poll. */
   public record Await(long minimum) implements LeaderRequest<Sum> {}
 
   static void register(Schema schema) {
     schema.add(1_010, Sum.class).add(1_011, Add.class).add(1_012, Echo.class);
-    schema.add(1_013, Get.class).add(1_014, Await.class);
+    schema.add(1_013, Get.class).add(1_014, Await.class).add(1_015, Fetch.class);
   }
 }

@@ -21,7 +21,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
@@ -110,18 +109,24 @@ public final class CollectionService {
       Message request,
       RequestSlots.Request open) {
     Id collection = ask.collection();
-    Codec codec = replica.node.codec;
     Consumer<Message> answer =
         reply ->
-            open.answer(
-                reply instanceof CollectionRejected rejection
-                    ? rejection
-                    : new CollectionMessage.CollectionReply(Bytes.of(codec.encode(reply))));
+            open.answer(reply instanceof CollectionRejected rejection ? rejection : encode(reply));
     Runnable call =
         ask.id().isPresent()
             ? () -> handler.onCommand(collection, ask.id().get(), request, answer)
             : () -> handler.onRequest(collection, request, answer);
     guard(collection, call);
+  }
+
+  private ClientMessage.Reply encode(Message reply) {
+    Bytes encoded = Bytes.of(replica.node.codec.encode(reply));
+    int max = ItemCollections.MAX_MESSAGE_BYTES;
+    return encoded.size() > max
+        ? new CollectionRejected(
+            Failure.Kind.TOO_LARGE,
+            "the response has " + encoded.size() + " bytes, more than " + max)
+        : new CollectionMessage.CollectionReply(encoded);
   }
 
   /** Tells the handler that a collection has items, unless the collection is closed. */

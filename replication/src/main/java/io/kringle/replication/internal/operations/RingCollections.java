@@ -76,6 +76,12 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
       Duration timeout,
       Consumer<Result<Message>> done) {
     Bytes encoded = Bytes.of(node.codec.encode(request));
+    if (encoded.size() > MAX_MESSAGE_BYTES) {
+      String reason =
+          "the request has " + encoded.size() + " bytes, more than " + MAX_MESSAGE_BYTES;
+      client.fail(done, Failure.Kind.TOO_LARGE, reason);
+      return;
+    }
     client.execute(
         collection,
         new CollectionMessage.CollectionRequest(collection, encoded, isHeld, id),
