@@ -106,7 +106,7 @@ public final class ServiceBuilder<S extends ServiceState> {
    */
   public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> async(
       Class<Q> type, AsyncHandler<S, Q, R> handler) {
-    return open(type, Mode.IDEMPOTENT, handler);
+    return open(type, Mode.ASYNC, handler);
   }
 
   private <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> sync(

@@ -29,6 +29,8 @@ import java.util.function.Predicate;
  *   <li>{@code OUTCOME_UNKNOWN} if one may have, or the response has an unexpected type. A query
  *       fails with {@code UNAVAILABLE} instead;
  *   <li>{@code TIMEOUT} if the leader has {@linkplain OpenRequest held} it until the timeout;
+ *   <li>{@code TOO_LARGE} if the request or its response exceeds 975 KiB. In the latter case, the
+ *       handler has run;
  *   <li>any other kind if the handler has returned that.
  * </ul>
  */
@@ -60,7 +62,12 @@ public final class ServiceClient {
     COMMAND,
     IDEMPOTENT,
     QUERY,
-    LONG_POLL
+    ASYNC,
+    LONG_POLL;
+
+    boolean mayBeHeld() {
+      return this == ASYNC || this == LONG_POLL;
+    }
   }
 
   ServiceClient(ServiceHost host, CollectionKind kind, Function<LeaderRequest<?>, Mode> modes) {
@@ -270,7 +277,7 @@ public final class ServiceClient {
 
     private void onFailure(
         Failure failure, long deadline, boolean wasHeld, Consumer<Result<R>> done) {
-      boolean isHeld = failure.kind() == Failure.Kind.TIMEOUT;
+      boolean isHeld = mode.mayBeHeld() && failure.kind() == Failure.Kind.TIMEOUT;
       boolean isLate = host.world().now() - deadline >= 0;
       isInDoubt |= isHeld || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN;
       if (isHeld && !isLate && isWanted.getAsBoolean()) {

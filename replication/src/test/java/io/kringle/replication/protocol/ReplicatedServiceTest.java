@@ -259,6 +259,14 @@ final class ReplicatedServiceTest {
   }
 
   @Test
+  void aCommandThatFailsWithATimeoutIsNotRepeated() {
+    Failure late = Failure.of(Failure.Kind.TIMEOUT, "the offer has expired");
+    failures.add(late);
+
+    assertThat(call(new Add(1))).isEqualTo(Result.failed(late));
+  }
+
+  @Test
   void aCommandTakesEffectOnceIfItsLeaderDiesBeforeTheResponse() {
     call(new Get());
     loseResponses();
