@@ -112,6 +112,8 @@ spec:
             - name: KRINGLE_HTTP_GATEWAY_ALLOWED_HOSTS
               value: kringle,kringle.$(NAMESPACE),kringle.$(NAMESPACE).svc,kringle.$(NAMESPACE).svc.cluster.local
             - {name: KRINGLE_JAVA_OPTS, value: -Xmx512m}
+            # A node that has left its ring stands by until its pod is deleted.
+            - {name: KRINGLE_LEAVE_MARKER, value: /tmp/left.txt}
             # Pulling images and attaching volumes can delay the other pods.
             - {name: KRINGLE_START_TIMEOUT, value: 10m}
             - {name: KRINGLE_HTTP_GATEWAY_TLS_CERTIFICATES, value: /var/lib/kringle/data/node.crt}

@@ -30,13 +30,12 @@ public interface MoveService {
   /**
    * Starts a move. Repeating the call during the move has no further effect.
    *
-   * @param target the new id. Unless there is a certificate, only its first 8 digits may differ
-   * @param certificate for a member that has one: a certificate of the same ring key for the target
+   * @param target the new id; only its first 8 digits may differ, so that the member's key or
+   *     certificate still proves it
    * @param timeout for the leave, after which the member stays, and again for the join; positive
    * @return the status at the start; fails with {@code REFUSED} if the member cannot move there
    */
-  KringleFuture<Status> start(
-      String node, String target, Optional<String> certificate, Duration timeout);
+  KringleFuture<Status> start(String node, String target, Duration timeout);
 
   /** The stages of a move. */
   enum State {
@@ -56,7 +55,6 @@ public interface MoveService {
    * @param detail why the move has failed; otherwise empty
    * @param arcs the number of arcs that the member stores now
    * @param obstacle why this member cannot move at all
-   * @param certificate the member's current certificate from the ring key, as PEM
    * @param replicas the setting {@code kringle.replicas}
    * @param leafSetSize the setting {@code kringle.ring.leaf-set-size}
    */
@@ -65,7 +63,6 @@ public interface MoveService {
       String detail,
       int arcs,
       Optional<String> obstacle,
-      Optional<String> certificate,
       int replicas,
       int leafSetSize) {}
 }

@@ -11,10 +11,14 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.Lease;
 import io.kringle.PeerChannel;
+import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.spi.MoveService;
 import io.kringle.testkit.Await;
+import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.RingKey.Admission;
+import io.kringle.transport.identity.SigningKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,8 +26,10 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +102,45 @@ class RebalanceTest {
     }
   }
 
+  private static KringleBuilder admitted(Path data, RingKey key, double position) {
+    SigningKey own = NodeKeyFile.readOrCreate(data);
+    Id id = EvenIds.at(position, Id.ofKey(data.toString()));
+    Admission admission =
+        Admission.of(
+            SigningKey.publicKey(own.publicText()), Optional.of(id), "a", Duration.ofDays(365));
+    NodeKeyFile.admit(data, key.admit(admission, Instant.now()).pem());
+    return Kringle.builder().data(data).http("127.0.0.1:0");
+  }
+
+  @Test
+  @Tag("long")
+  void aMemberMovesWithoutANewCertificateAndRestartsWithItsOriginalOne(@TempDir Path data)
+      throws IOException {
+    RingKey key = RingKey.create("test", Instant.now());
+    KringleBuilder first = admitted(data.resolve("1"), key, 0);
+    String certificate = Files.readString(data.resolve("1/node.crt"));
+    try (Kringle second = admitted(data.resolve("2"), key, 0.1).startAndWait();
+        Kringle third =
+            admitted(data.resolve("3"), key, 0.1 + 1 / 3.0)
+                .seeds(second.endpoint())
+                .startAndWait()) {
+      String moved;
+      try (Kringle mover = first.seeds(second.endpoint()).startAndWait()) {
+        String original = mover.id();
+        mover.store().put("kept", "value").await();
+        assertThat(run(third, "rebalance --apply")).startsWith("balanced");
+        moved = mover.id();
+        assertThat(moved).isNotEqualTo(original);
+      }
+      assertThat(data.resolve("1/node.crt")).hasContent(certificate);
+
+      try (Kringle back = first.startAndWait()) {
+        assertThat(back.id()).isEqualTo(moved);
+        assertThat(back.store().get("kept").await().text()).contains("value");
+      }
+    }
+  }
+
   @Test
   @Tag("long")
   void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
@@ -126,7 +171,7 @@ class RebalanceTest {
 
       MoveService moves = second.feature(MoveService.class);
       Lease otherMove = third.leases().acquire(MoveService.LEASE, Await.LIMIT, Await.LIMIT).await();
-      moves.start(mover.id(), target, Optional.empty(), Await.LIMIT).await();
+      moves.start(mover.id(), target, Await.LIMIT).await();
       await().until(() -> moves.status(mover.id()).await().detail().contains("another node"));
       otherMove.release().await();
 

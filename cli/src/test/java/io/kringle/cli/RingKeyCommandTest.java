@@ -96,6 +96,18 @@ class RingKeyCommandTest {
   }
 
   @Test
+  void aRenewalKeepsTagsAndHostsUnlessTheyAreGiven() {
+    output("ring-key", "create", "--key", key());
+    admit(1, "--tags", "gpu,zone=a", "--hosts", "a.test");
+
+    admit(1);
+    assertThat(output("ring-key", "list", "--key", key()))
+        .endsWith("\ttags=gpu,zone=a\thosts=a.test");
+    admit(1, "--tags", "", "--hosts", "b.test");
+    assertThat(output("ring-key", "list", "--key", key())).endsWith("Z\thosts=b.test");
+  }
+
+  @Test
   void admitRejectsDuplicateNameAndRevokedKey() {
     output("ring-key", "create", "--key", key());
     admit(1, "--name", "oven");

@@ -85,7 +85,8 @@ public final class NodeCommands {
       description = {
         "Remove a node from its ring permanently.",
         "Other nodes copy the node's data and take over its arcs (key ranges), and then its process"
-            + " exits. To stop a node temporarily, use Ctrl-C or SIGTERM instead.",
+            + " exits, or stands by if kringle.leave-marker is set. To stop a node temporarily, use"
+            + " Ctrl-C or SIGTERM instead.",
         "Exits 1 if too few replicas would remain. Interrupting this command does not stop the node"
             + " from leaving; use --cancel for that."
       })
@@ -142,8 +143,9 @@ public final class NodeCommands {
 
   private static void awaitShutdown(NodeClient client) throws InterruptedException {
     try {
-      while (true) {
-        client.get(AdminPaths.LEAVE).send();
+      // A node that stands by responds again, but is no longer leaving.
+      while (client.get(AdminPaths.LEAVE).read(LeaveProgress.class).state()
+          == LeaveProgress.State.LEFT) {
         Pause.of(POLL_INTERVAL);
       }
     } catch (CommandFailure stopped) {

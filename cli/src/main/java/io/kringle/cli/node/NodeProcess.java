@@ -29,13 +29,15 @@ final class NodeProcess {
           .addShutdownHook(new Thread(() -> shutDown(node, isOutputLost), "kringle-leave"));
       printReady(node, isOutputLost);
       node.ended().toCompletableFuture().join();
+      if (new LeftMarker(config).meansStandby()) {
+        // An exit would only make the supervisor restart the process. This start never completes.
+        NodeBuilder.start(config, Optional.empty()).toCompletableFuture().join();
+      }
       return Exit.DONE;
     } catch (CompletionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       // Starting again would not help, just as with invalid settings.
-      boolean hasLeft =
-          !config.client()
-              && config.data().filter(data -> new LeftMarker(data).exists()).isPresent();
+      boolean hasLeft = new LeftMarker(config).refusesStart();
       throw new CommandFailure(
           hasLeft ? Exit.USAGE : Exit.FAILED, String.valueOf(cause.getMessage()));
     }

@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.node.RebalancePlan.Step;
 import io.kringle.cli.node.Retries.TransientFailure;
-import io.kringle.cli.security.MoveCertificates;
+import io.kringle.cli.security.MovedIds;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
@@ -13,7 +13,6 @@ import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.leases.http.LeasePaths;
-import io.kringle.ring.Id;
 import io.kringle.spi.MoveService;
 import io.kringle.spi.MoveService.State;
 import io.kringle.spi.MoveService.Status;
@@ -40,7 +39,7 @@ public final class RebalanceCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Mixin private final ClientOptions node = new ClientOptions();
-  @Mixin private final MoveCertificates certificates = new MoveCertificates();
+  @Mixin private final MovedIds listed = new MovedIds();
 
   @Option(names = "--apply", description = "Make the moves.")
   private boolean apply;
@@ -112,7 +111,7 @@ public final class RebalanceCommand implements Callable<Integer> {
       return plan(client, retries, rest);
     } else if (apply) {
       requireHealthy(ring);
-      certificates.recordCurrent(ring.nodes().stream().map(RingJson.Node::id).toList());
+      listed.record(ring.nodes().stream().map(RingJson.Node::id).toList());
     }
     return RebalancePlan.of(
         ring, rest, id -> retries.read(client.get(AdminPaths.MOVE, id), Status.class));
@@ -143,32 +142,20 @@ public final class RebalanceCommand implements Callable<Integer> {
   private void move(NodeClient client, Retries retries, Step step, String left)
       throws InterruptedException {
     String label = "%s%s to %s: ".formatted(left, step.name(), RebalancePlan.brief(step.to()));
-    Optional<String> certificate =
-        retries
-            .read(client.get(AdminPaths.MOVE, step.from()), Status.class)
-            .certificate()
-            .map(current -> certificates.issue(current, Id.ofHex(step.to())));
     var request =
-        new RingJson.MoveRequest(
-            Optional.of(step.to()), certificate, Optional.of(timeout.toMillis() + "ms"));
-    try {
-      Status status =
-          retries.read(client.post(AdminPaths.MOVE, step.from()).json(request), Status.class);
-      while (status.state() == State.LEAVING || status.state() == State.JOINING) {
-        String stage = status.state() == State.LEAVING ? "leaving" : "joining";
-        progress(label + stage + ", stores " + Plural.of(status.arcs(), "arc"));
-        status = nextStatus(client, step);
-      }
-      if (status.state() == State.FAILED) {
-        String reason = "the move of %s has failed: %s".formatted(step.name(), status.detail());
-        throw status.detail().equals(MoveService.CANCELLED)
-            ? CommandFailure.failed(reason)
-            : new TransientFailure(reason);
-      }
-    } finally {
-      status(client, step.from())
-          .filter(stays -> stays.state() == State.FAILED || stays.state() == State.IDLE)
-          .ifPresent(stays -> certificates.recordCurrent(List.of(step.from())));
+        new RingJson.MoveRequest(Optional.of(step.to()), Optional.of(timeout.toMillis() + "ms"));
+    Status status =
+        retries.read(client.post(AdminPaths.MOVE, step.from()).json(request), Status.class);
+    while (status.state() == State.LEAVING || status.state() == State.JOINING) {
+      String stage = status.state() == State.LEAVING ? "leaving" : "joining";
+      progress(label + stage + ", stores " + Plural.of(status.arcs(), "arc"));
+      status = nextStatus(client, step);
+    }
+    if (status.state() == State.FAILED) {
+      String reason = "the move of %s has failed: %s".formatted(step.name(), status.detail());
+      throw status.detail().equals(MoveService.CANCELLED)
+          ? CommandFailure.failed(reason)
+          : new TransientFailure(reason);
     }
   }
 

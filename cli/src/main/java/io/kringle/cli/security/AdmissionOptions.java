@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -28,8 +29,9 @@ final class AdmissionOptions {
       names = "--tags",
       paramLabel = "TAG",
       split = ",",
-      description = "Tags to include in the certificate, such as zone=a.")
-  private List<String> tags = List.of();
+      description =
+          "Tags to include in the certificate, such as zone=a. Default: the previous ones.")
+  private @Nullable List<String> tags;
 
   @Option(
       names = "--hosts",
@@ -37,8 +39,8 @@ final class AdmissionOptions {
       split = ",",
       description =
           "Host names and IP addresses to include in the certificate, if the node also serves"
-              + " HTTPS.")
-  private List<String> hosts = List.of();
+              + " HTTPS. Default: the previous ones.")
+  private @Nullable List<String> hosts;
 
   @Option(
       names = "--client",
@@ -51,8 +53,8 @@ final class AdmissionOptions {
 
   /**
    * Signs a certificate and records it next to the ring key. By default, a node that was admitted
-   * before keeps its id, name and role, and a new node gets an id in the largest gap and is named
-   * after its key.
+   * before keeps its id, name, tags, hosts and role, and a new node gets an id in the largest gap
+   * and is named after its key.
    *
    * @throws IllegalArgumentException if a name or tag is malformed, another node has the name, or
    *     the node's key was revoked, or a member's key is to become a client's
@@ -92,12 +94,27 @@ final class AdmissionOptions {
                     issued.isClient()
                         && (issued.node().equals(text) || idText.equals(Optional.of(issued.id()))));
     Optional<Id> id = client || wasClient ? nodeId : nodeId.or(() -> Optional.of(ids.next(file)));
-    Admission admission = new Admission(node, id, nodeName, expires, tags, hosts);
+    Admission admission =
+        new Admission(
+            node,
+            id,
+            nodeName,
+            expires,
+            given(tags, previous.map(RingKeyFile.Issued::tags)),
+            given(hosts, previous.map(RingKeyFile.Issued::hosts)));
     Instant now = Instant.now();
     Admitted admitted =
         client || wasClient ? key.admitClient(admission, now) : key.admit(admission, now);
-    file.record(RingKeyFile.Issued.of(admitted, node));
+    file.record(RingKeyFile.Issued.of(admitted, admission));
     return admitted;
+  }
+
+  /** An option with an empty value removes the previous values. */
+  private static List<String> given(
+      @Nullable List<String> option, Optional<List<String>> previous) {
+    return option == null
+        ? previous.orElse(List.of())
+        : option.stream().filter(value -> !value.isEmpty()).toList();
   }
 
   /** Fails on malformed options, before any node is invited. */

@@ -29,7 +29,7 @@ final class IdOptions {
       names = "--members",
       paramLabel = "FILE",
       description =
-          "Output of 'kringle status --json', if 'ring-key list' lacks members of the ring.")
+          "Output of 'kringle status --json', if 'ring-key list' lacks members or their moves.")
   private Optional<Path> members = Optional.empty();
 
   void check() {
@@ -52,8 +52,18 @@ final class IdOptions {
 
   /** The low bits are random, so the node's key has no influence on the id. */
   Id next(RingKeyFile file) {
-    List<Id> taken =
-        Stream.concat(file.memberIds().stream(), unlisted().stream()).distinct().toList();
+    List<Id> running = unlisted();
+    // A member that has moved is no longer at its listed position.
+    Stream<Id> listed =
+        file.members().stream()
+            .map(member -> Id.ofHex(member.id()))
+            .map(
+                id ->
+                    running.stream()
+                        .filter(now -> EvenIds.haveSameKey(now, id))
+                        .findFirst()
+                        .orElse(id));
+    List<Id> taken = Stream.concat(listed, running.stream()).distinct().toList();
     Id random = Id.random(new SecureRandom());
     return IntStream.range(1, taken.isEmpty() || taken.size() >= expect ? 0 : expect)
         .mapToObj(rank -> EvenIds.at(taken.get(0).fraction() + (double) rank / expect, random))

@@ -3,7 +3,6 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
 import io.kringle.node.files.SecretFile;
-import io.kringle.ring.Id;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admitted;
@@ -15,7 +14,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.PublicKey;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +29,9 @@ import picocli.CommandLine.Option;
 final class RingKeyFile {
   private static final int HEXADECIMAL = 16;
   private static final String TAB = "\t";
+  private static final int FIXED_COLUMNS = 5;
+  private static final String TAGS = "tags=";
+  private static final String HOSTS = "hosts=";
   private static final String CLIENT = "client";
 
   @Option(
@@ -41,15 +42,24 @@ final class RingKeyFile {
 
   /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */
   record Issued(
-      BigInteger serial, String id, String node, String name, Instant until, boolean isClient) {
-    static Issued of(Admitted admitted, PublicKey node) {
+      BigInteger serial,
+      String id,
+      String node,
+      String name,
+      Instant until,
+      boolean isClient,
+      List<String> tags,
+      List<String> hosts) {
+    static Issued of(Admitted admitted, RingKey.Admission admission) {
       return new Issued(
           admitted.serial(),
           admitted.id().toString(),
-          SigningKey.text(node),
+          SigningKey.text(admission.node()),
           admitted.name(),
           admitted.until(),
-          admitted.isClient());
+          admitted.isClient(),
+          admission.tags(),
+          admission.hosts());
     }
 
     private static Issued parse(String line) {
@@ -60,10 +70,28 @@ final class RingKeyFile {
           parts[2],
           parts[3],
           Instant.parse(parts[4]),
-          line.endsWith(TAB + CLIENT));
+          line.endsWith(TAB + CLIENT),
+          values(parts, TAGS),
+          values(parts, HOSTS));
     }
 
-    /** Returns whether the text is this certificate's name, id, key or serial number. */
+    private static List<String> values(String[] parts, String label) {
+      return Stream.of(parts)
+          .skip(FIXED_COLUMNS)
+          .filter(part -> part.startsWith(label))
+          .flatMap(part -> Stream.of(part.substring(label.length()).split(",")))
+          .toList();
+    }
+
+    private static String column(String label, List<String> values) {
+      return values.isEmpty() ? "" : TAB + label + String.join(",", values);
+    }
+
+    Issued movedTo(String newId) {
+      return new Issued(serial, newId, node, name, until, isClient, tags, hosts);
+    }
+
+    /** Returns whether the text is this certificate's name, key, serial number or id. */
     boolean matches(String text) {
       return List.of(name, id, node, serial.toString(HEXADECIMAL)).contains(text);
     }
@@ -71,6 +99,8 @@ final class RingKeyFile {
     @Override
     public String toString() {
       return String.join(TAB, serial.toString(HEXADECIMAL), id, node, name, until.toString())
+          + column(TAGS, tags)
+          + column(HOSTS, hosts)
           + (isClient ? TAB + CLIENT : "");
     }
   }
@@ -127,13 +157,12 @@ final class RingKeyFile {
     }
   }
 
-  /** Returns the ids of the admitted members that are not revoked, as last certified. */
-  List<Id> memberIds() {
+  /** Returns the last record of each admitted member that is not revoked. */
+  List<Issued> members() {
     Map<String, Issued> latest = new LinkedHashMap<>();
     allIssued().forEach(issued -> latest.put(issued.node(), issued));
     return latest.values().stream()
         .filter(issued -> !issued.isClient() && !isRevoked(issued))
-        .map(issued -> Id.ofHex(issued.id()))
         .toList();
   }
 

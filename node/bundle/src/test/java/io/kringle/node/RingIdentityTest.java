@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.DetachedLease;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.KringleFuture;
 import io.kringle.Lease;
 import io.kringle.LeaveProgress;
 import io.kringle.SingletonOptions;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -179,6 +181,31 @@ final class RingIdentityTest {
     assertThatThrownBy(() -> start(builder)).hasMessageContainingAll("has left", "left.txt");
 
     Files.delete(data.resolve("left.txt"));
+    assertThat(ring(start(builder))).isEqualTo(ring(founder));
+  }
+
+  @Test
+  void aMemberThatHasLeftStandsByWhileItsLeaveMarkerExists(@TempDir Path data, @TempDir Path pod)
+      throws IOException {
+    Path marker = pod.resolve("left.txt");
+    Kringle founder = start(Kringle.builder());
+    KringleBuilder builder =
+        Kringle.builder()
+            .seeds(founder.endpoint())
+            .data(data)
+            .set("leave-marker", marker.toString());
+    start(builder).leave(true, Await.LIMIT).await();
+
+    CompletableFuture<Kringle> opened = new CompletableFuture<>();
+    KringleFuture<Kringle> started = builder.beforeJoin(opened::complete).start();
+    Kringle standby = Await.join(opened);
+    await().until(() -> standby.health().await().isLive());
+    assertThat(standby.health().await().problems()).contains("the node is not part of a ring");
+    assertThat(founder.members().list().await().members()).hasSize(1);
+    started.toCompletableFuture().cancel(false);
+    Await.join(standby.ended().exceptionally(failure -> null));
+
+    Files.delete(marker);
     assertThat(ring(start(builder))).isEqualTo(ring(founder));
   }
 }

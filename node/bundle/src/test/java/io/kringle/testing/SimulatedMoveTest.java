@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.spi.MoveService;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +22,7 @@ final class SimulatedMoveTest {
       var unused = node.clock().after(LIMIT, fired::incrementAndGet);
       String target = "7".repeat(40);
 
-      node.feature(MoveService.class).start(node.id(), target, Optional.empty(), LIMIT).await();
+      node.feature(MoveService.class).start(node.id(), target, LIMIT).await();
       ring.run(LIMIT.plusSeconds(1));
 
       assertThat(node.id()).isEqualTo(target);

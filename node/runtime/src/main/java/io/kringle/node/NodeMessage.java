@@ -248,8 +248,7 @@ sealed interface NodeMessage extends Message {
   record MoveQuery(Id node) implements NodeMessage {}
 
   /** Starts a move: see {@link MoveService#start}. */
-  record MoveRequest(Id node, Id target, Optional<String> certificate, long timeoutMillis)
-      implements NodeMessage {
+  record MoveRequest(Id node, Id target, long timeoutMillis) implements NodeMessage {
     public MoveRequest {
       Ranges.notNegative("the timeout", timeoutMillis);
       Ranges.atMost("the timeout", MoveService.MAX_TIMEOUT.toMillis(), timeoutMillis);

@@ -50,13 +50,12 @@ final class NodeMover implements MoveService, FeatureRuntime {
   }
 
   @Override
-  public KringleFuture<Status> start(
-      String node, String target, Optional<String> certificate, Duration timeout) {
+  public KringleFuture<Status> start(String node, String target, Duration timeout) {
     return calls.validating(
         () -> {
           long millis = Arguments.timeout(timeout).toMillis();
           Id id = Id.ofHex(node);
-          return ask(id, new MoveRequest(id, Id.ofHex(target), certificate, millis));
+          return ask(id, new MoveRequest(id, Id.ofHex(target), millis));
         });
   }
 
@@ -111,7 +110,7 @@ final class NodeMover implements MoveService, FeatureRuntime {
   private void begin(MoveRequest move) {
     Optional<Id> current = latest.filter(MoveOperation::isInFlight).map(MoveOperation::target);
     if (current.isEmpty()) {
-      Runnable changeId = relocation.prepare(move.node(), move.target(), move.certificate());
+      Runnable changeId = relocation.prepare(move.node(), move.target());
       MoveOperation next = new MoveOperation(local, calls, platform, config.replicas(), move);
       latest = Optional.of(next.begin(changeId));
     } else if (!current.get().equals(move.target())) {
@@ -125,7 +124,6 @@ final class NodeMover implements MoveService, FeatureRuntime {
         latest.map(MoveOperation::failure).orElse(""),
         stack.records().arcs().size(),
         relocation.obstacle(),
-        relocation.certificate(),
         config.replicas(),
         config.layers().ring().leafSetSize());
   }

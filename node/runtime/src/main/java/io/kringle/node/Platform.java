@@ -106,14 +106,11 @@ public interface Platform extends Waiter {
   /** Releases all resources after the node has ended. */
   CompletionStage<Void> release();
 
-  /** Changes the id and the certificate that a node starts with. Thread-safe. */
+  /** Changes the id that a node starts with. Thread-safe. */
   interface Relocation {
 
     /** Returns why the node can never change its id, as the end of a sentence about the node. */
     Optional<String> obstacle();
-
-    /** Returns the node's certificate from the ring key, as PEM. */
-    Optional<String> certificate();
 
     /**
      * Checks a change, and returns the action that makes it. The action discards the records, and
@@ -121,6 +118,6 @@ public interface Platform extends Waiter {
      *
      * @throws IllegalArgumentException if the node could not prove the new id
      */
-    Runnable prepare(Id current, Id target, Optional<String> certificate);
+    Runnable prepare(Id current, Id target);
   }
 }

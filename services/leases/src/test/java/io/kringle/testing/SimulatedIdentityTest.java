@@ -9,7 +9,6 @@ import io.kringle.ring.placement.EvenIds;
 import io.kringle.spi.MoveService;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,7 +30,7 @@ final class SimulatedIdentityTest {
       ring.node(1).leases().acquire("held", TTL, MINUTE).await();
       Id from = Id.ofHex(founder.id());
       String target = EvenIds.at(from.fraction() + 0.01, from).toString();
-      founder.feature(MoveService.class).start(founder.id(), target, Optional.empty(), TTL).await();
+      founder.feature(MoveService.class).start(founder.id(), target, TTL).await();
 
       ring.await(() -> founder.id().equals(target), MINUTE);
       ring.partition(List.of(0), List.of(1, 2));

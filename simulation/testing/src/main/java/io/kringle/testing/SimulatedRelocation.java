@@ -13,12 +13,7 @@ record SimulatedRelocation(SimulatedDirectory directory) implements Platform.Rel
   }
 
   @Override
-  public Optional<String> certificate() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Runnable prepare(Id current, Id target, Optional<String> certificate) {
+  public Runnable prepare(Id current, Id target) {
     if (target.equals(current)) {
       throw new IllegalArgumentException("it already has this id");
     }

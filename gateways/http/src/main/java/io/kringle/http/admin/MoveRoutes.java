@@ -50,8 +50,7 @@ public final class MoveRoutes implements RouteProvider {
   private static CompletionStage<Response> start(MoveService moves, String node, byte[] body) {
     RingJson.MoveRequest move = RequestJson.parse(body, RingJson.MoveRequest.class);
     String target = move.target().orElseThrow(() -> badRequest("target is required"));
-    return conflicting(
-            moves.start(node, target, move.certificate(), NodeRoutes.timeout(move.timeout())))
+    return conflicting(moves.start(node, target, NodeRoutes.timeout(move.timeout())))
         .thenApply(status -> json(202, status));
   }
 }

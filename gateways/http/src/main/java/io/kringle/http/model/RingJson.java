@@ -266,8 +266,7 @@ public final class RingJson {
   public record LeaveRequest(boolean force, Optional<String> timeout) {}
 
   /** The request of {@code POST /v1/moves/{node}}; {@code target} is the new id. */
-  public record MoveRequest(
-      Optional<String> target, Optional<String> certificate, Optional<String> timeout) {}
+  public record MoveRequest(Optional<String> target, Optional<String> timeout) {}
 
   /** The response of the health endpoints. Only a monitor gets the lists. */
   public record Probe(

@@ -54,6 +54,7 @@ public record NodeConfig(
     Duration startTimeout,
     Duration stopTimeout,
     Optional<OnStop> onStop,
+    Optional<Path> leaveMarker,
     Duration keepPlace,
     int restarts,
     Duration restartWindow,
@@ -133,6 +134,7 @@ public record NodeConfig(
         startTimeout,
         stopTimeout,
         onStop,
+        leaveMarker,
         keepPlace,
         restarts,
         restartWindow,
@@ -290,7 +292,7 @@ public record NodeConfig(
         endpoint("listen", config.getString("listen")),
         text(config, "advertise").map(text -> endpoint("advertise", text)),
         config.getStringList("seeds").stream().map(text -> endpoint("seeds", text)).toList(),
-        text(config, "data").map(NodeConfig::path),
+        text(config, "data").map(text -> path("data", text)),
         text(config, "http").map(text -> endpoint("http", text)),
         text(config, "id").map(NodeConfig::id),
         config.getInt("expect"),
@@ -301,6 +303,7 @@ public record NodeConfig(
         config.getDuration("start-timeout"),
         config.getDuration("stop-timeout"),
         text(config, "on-stop").map(NodeConfig::onStop),
+        text(config, "leave-marker").map(text -> path("leave-marker", text)),
         config.getDuration("keep-place"),
         config.getInt("restarts"),
         config.getDuration("restart-window"),
@@ -341,9 +344,9 @@ public record NodeConfig(
     return parse(key + ": %2$s", text, Endpoint::parse);
   }
 
-  private static Path path(String text) {
+  private static Path path(String key, String text) {
     return parse(
-        "data is not a valid path: '%s'; a non-ASCII path needs a UTF-8 locale", text, Path::of);
+        key + " is not a valid path: '%s'; a non-ASCII path needs a UTF-8 locale", text, Path::of);
   }
 
   private static Id id(String hex) {

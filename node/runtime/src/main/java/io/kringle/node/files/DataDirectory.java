@@ -7,6 +7,7 @@ import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.placement.EvenIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -34,7 +35,6 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
  *   <li>{@code revoked.txt}: see {@link RevocationFile}
  *   <li>{@code left.txt}: see {@link LeftMarker}
- *   <li>{@code move.txt}: see {@link MoveFile}
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
  *   <li>{@code records/}: the files of the storage engine
@@ -76,7 +76,6 @@ public final class DataDirectory implements AutoCloseable {
     try {
       delete(path.resolve(SCRATCH));
       closeToOthers(path);
-      new MoveFile(path, path.resolve(RECORDS)).finish(random);
       IdentityFile file = new IdentityFile(path);
       Identity identity;
       if (file.exists()) {
@@ -238,11 +237,11 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Adopts the id in the node's certificate, or throws if the node has been in a ring under
-   * another.
+   * Adopts the id in the node's certificate, unless the node has been in a ring. It then keeps its
+   * position, to which it may have moved; throws if the rest of its id differs.
    */
   void admittedAs(Id id) {
-    if (id.equals(identity.id())) {
+    if (hasJoinedRing() ? EvenIds.haveSameKey(id, identity.id()) : id.equals(identity.id())) {
       return;
     }
     if (hasJoinedRing()) {
@@ -276,32 +275,19 @@ public final class DataDirectory implements AutoCloseable {
     delete(records());
   }
 
-  /**
-   * Records that the node has left its ring permanently, and deletes its records and peers.
-   *
-   * @param staysAway whether {@link #refuseIfLeft} refuses further starts
-   */
-  public void leftForGood(long newIncarnation, boolean staysAway) {
-    if (staysAway) {
-      new LeftMarker(path).write();
-    }
+  /** Deletes the records and peers of a node that has left its ring permanently. */
+  public void leftForGood(long newIncarnation) {
     store(new Identity(identity.id(), newIncarnation, Optional.empty()), true);
     delete(records());
     delete(peers());
     store(identity, false);
   }
 
-  /** Throws if the node has left its ring, and the operator has not allowed its return. */
-  public void refuseIfLeft() {
-    new LeftMarker(path).refuseIfPresent();
-  }
-
   /** Gives a node without replicas another id. It keeps its ring and its peers. */
-  public void move(Id target, Optional<String> certificate, RandomGenerator random) {
-    MoveFile move = new MoveFile(path, records());
-    move.write(target, certificate);
-    move.finish(random);
-    identity = new IdentityFile(path).read();
+  public void move(Id target, RandomGenerator random) {
+    store(new Identity(target, random.nextLong(), identity.ringId()), true);
+    delete(records());
+    store(identity, false);
   }
 
   /**

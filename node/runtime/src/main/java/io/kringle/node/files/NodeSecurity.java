@@ -6,6 +6,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.EvenIds;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.PeerAuthenticator;
@@ -152,13 +153,13 @@ public final class NodeSecurity {
   }
 
   private Id sameAsConfigured(Id proven) {
-    Optional<Id> other = config.id().filter(id -> !id.equals(proven));
+    Optional<Id> other = config.id().filter(id -> !identification.provesOwn(id));
     if (other.isPresent()) {
       throw ApiFailures.cannotStart(
           "kringle.id is %s, but the node's key or certificate proves the id %s: remove the setting"
               .formatted(other.get(), proven));
     }
-    return proven;
+    return config.id().orElse(proven);
   }
 
   /** Adopts the id of the certificate, proof of work or key, unless the node has been in a ring. */
@@ -201,7 +202,7 @@ public final class NodeSecurity {
     try {
       Id before = identification.credentials().id();
       Credentials renewed = files.read();
-      if (renewed.id().equals(before)) {
+      if (EvenIds.haveSameKey(renewed.id(), before)) {
         identification.renew(renewed);
         LOG.info(
             "the node has a new certificate, valid until {}, and trusts certificates issued by {}",

@@ -75,5 +75,10 @@ interface NodeInstance {
      * Records that the node has left its ring permanently, so the next instance is a new member.
      */
     void leftForGood();
+
+    /** Returns whether the node has left, and its instance must run without entering a ring. */
+    default boolean standsBy() {
+      return false;
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
+import io.kringle.node.files.LeftMarker;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
@@ -86,6 +87,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
 
   @Override
   public NodeInstance begin(Consumer<Throwable> broken) {
+    new LeftMarker(config).check();
     Optional<DataDirectory> data = config.data().map(path -> open());
     try {
       return begin(data, broken);
@@ -102,7 +104,8 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
             .map(kept -> role.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
             .orElseGet(this::identityWithoutData);
     Identity identity =
-        assignment.apply(stored, data, !role.client() && security().acceptsAssignedId());
+        assignment.apply(
+            stored, data, !role.client() && !standsBy() && security().acceptsAssignedId());
     Function<Endpoint, ProcessNode> startAt =
         at ->
             new ProcessNode(
@@ -137,9 +140,9 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   }
 
   /** Changes the id of the next instance. Only after the last one has closed. */
-  void move(Id target, Optional<String> certificate) {
+  void move(Id target) {
     if (directory != null) {
-      directory.move(target, certificate, random);
+      directory.move(target, random);
     } else {
       ownId = Optional.of(target);
     }
@@ -201,7 +204,13 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
 
   @Override
   public void leftForGood() {
-    data().ifPresent(kept -> kept.leftForGood(random.nextLong(), !reachability.config().client()));
+    new LeftMarker(reachability.config()).write();
+    data().ifPresent(kept -> kept.leftForGood(random.nextLong()));
+  }
+
+  @Override
+  public boolean standsBy() {
+    return new LeftMarker(config).meansStandby();
   }
 
   private Optional<DataDirectory> data() {
@@ -231,9 +240,6 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     if (present == null) {
       present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
       directory = present;
-      if (!config.client()) {
-        present.refuseIfLeft();
-      }
       security().settleId(present);
       memory = new RingMemory(present.identity().ringId(), new PeersFile(present.peers()).load());
       hadRecords = present.holdsRecords();

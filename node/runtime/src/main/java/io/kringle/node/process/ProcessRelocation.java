@@ -4,7 +4,6 @@ import io.kringle.node.Platform.Relocation;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
-import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.PeerAuthenticator;
 import java.util.Optional;
 
@@ -18,38 +17,19 @@ record ProcessRelocation(NodeConfig config, ProcessNodeFactory instances) implem
       return Optional.of("ids cannot be chosen in a public ring");
     } else if (config.id().isPresent()) {
       return Optional.of("the setting kringle.id fixes its id: remove the setting");
-    } else if (config.security().certificate().isPresent()) {
-      return Optional.of("its id comes from kringle.security.certificate: replace the node");
     }
     return Optional.of("its id is the hash of its key: admit it with 'kringle ring-key admit'")
-        .filter(any -> mode.requiresProof() && certificate().isEmpty());
+        .filter(any -> mode.requiresProof() && instances.security().certificateExpiry().isEmpty());
   }
 
   @Override
-  public Optional<String> certificate() {
-    return instances.security().certificateExpiry().map(any -> own().credentials().chainPem());
-  }
-
-  private PeerAuthenticator own() {
-    return instances.security().identification();
-  }
-
-  @Override
-  public Runnable prepare(Id current, Id target, Optional<String> certificate) {
+  public Runnable prepare(Id current, Id target) {
     require(obstacle().isEmpty(), obstacle().orElse(""));
     require(!target.equals(current), "it already has this id");
     require(
-        certificate.isPresent() == certificate().isPresent(),
-        "a new certificate is needed if, and only if, the node has one");
-    Optional<Credentials> next =
-        certificate.map(pem -> own().credentials().reissued(pem, own().now()));
-    require(
-        next.map(shown -> shown.id().equals(target)).orElse(EvenIds.haveSameKey(current, target)),
+        EvenIds.haveSameKey(current, target),
         "its key or certificate would not prove the id " + target);
-    return () -> {
-      instances.move(target, next.map(Credentials::chainPem));
-      next.ifPresent(own()::renew);
-    };
+    return () -> instances.move(target);
   }
 
   private static void require(boolean condition, String otherwise) {

@@ -168,7 +168,14 @@ final class RestartingSupervisor implements Supervisor {
     try {
       begun.accept(instance.mailbox());
       calls.connect(instance.mailbox());
-      instance.enter().thenApply(joined::complete).exceptionally(joined::completeExceptionally);
+      if (factory.standsBy()) {
+        LOG.info(
+            "this node has left its ring, and stands by until it is stopped; to let it join as a"
+                + " new member, delete the file of kringle.leave-marker and restart it");
+        startCancelled.join();
+      } else {
+        instance.enter().thenApply(joined::complete).exceptionally(joined::completeExceptionally);
+      }
       var unusedCancel =
           startCancelled.thenRun(
               () ->

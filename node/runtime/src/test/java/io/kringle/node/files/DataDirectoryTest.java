@@ -85,7 +85,7 @@ class DataDirectoryTest {
     try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
       directory.joinedRing(RING);
       directory.servesAt(Endpoint.parse("a:7400"));
-      directory.leftForGood(7, true);
+      directory.leftForGood(7);
     }
 
     try (DataDirectory directory = open("data", Optional.of(Id.ZERO))) {
@@ -213,5 +213,27 @@ class DataDirectoryTest {
     assertThatCode(() -> DataDirectory.requireNameable("dätä", "UTF-8")).doesNotThrowAnyException();
     assertThatCode(() -> DataDirectory.requireNameable("data", "US-ASCII"))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aMoveKeepsTheRingAndThePeersButNoRecords(@TempDir Path path) throws IOException {
+    Id target = Id.ofKey("target");
+    SplittableRandom seeded = new SplittableRandom(1);
+    Identity before;
+    try (DataDirectory directory = DataDirectory.open(path, Optional.empty(), seeded)) {
+      directory.joinedRing(Id.MAX);
+      before = directory.identity();
+      Files.createDirectory(directory.records());
+      Files.writeString(directory.peers(), "[]");
+      directory.move(target, seeded);
+    }
+
+    try (DataDirectory directory = DataDirectory.open(path, Optional.empty(), seeded)) {
+      assertThat(directory.identity().id()).isEqualTo(target);
+      assertThat(directory.identity().incarnation()).isNotEqualTo(before.incarnation());
+      assertThat(directory.identity().ringId()).contains(Id.MAX);
+      assertThat(directory.records()).doesNotExist();
+      assertThat(directory.peers()).exists();
+    }
   }
 }

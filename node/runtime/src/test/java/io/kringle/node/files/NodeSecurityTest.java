@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Id;
+import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.identity.Revocation;
@@ -20,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -126,6 +128,32 @@ class NodeSecurityTest {
       admit(Optional.of(before), QUARTER);
       security().settleId(directory);
       assertThat(directory.identity().id()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aMovedNodeKeepsItsIdAndRecordsWithItsOriginalOrARenewedCertificate() throws IOException {
+    Id original = admit(Optional.empty(), QUARTER).id();
+    Id moved = EvenIds.at(original.fraction() + 0.25, original);
+    try (DataDirectory directory = open()) {
+      security().settleId(directory);
+      directory.joinedRing(Id.MAX);
+      directory.move(moved, new SplittableRandom(2));
+      Files.createDirectory(directory.records());
+    }
+
+    try (DataDirectory directory = open()) {
+      NodeSecurity security = security();
+      security.settleId(directory);
+      assertThat(directory.identity().id()).isEqualTo(moved);
+      assertThat(directory.records()).exists();
+
+      Admitted renewed = admit(Optional.of(moved), QUARTER.multipliedBy(2));
+      touch();
+      security.refresh();
+      assertThat(security.certificateExpiry())
+          .get()
+          .isEqualTo(renewed.until().truncatedTo(ChronoUnit.SECONDS));
     }
   }
 

@@ -237,17 +237,6 @@ final class Certificates {
     return names(certificate, URI).anyMatch(uri -> uri.startsWith(CLIENT));
   }
 
-  static List<String> tags(X509Certificate certificate) {
-    return names(certificate, URI)
-        .filter(uri -> uri.startsWith(TAG))
-        .map(uri -> uri.substring(TAG.length()))
-        .toList();
-  }
-
-  static List<String> hosts(X509Certificate certificate) {
-    return Stream.concat(names(certificate, DNS), names(certificate, IP)).toList();
-  }
-
   private static Stream<String> names(X509Certificate certificate, int kind) {
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();

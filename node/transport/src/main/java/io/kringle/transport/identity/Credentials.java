@@ -102,28 +102,6 @@ public final class Credentials {
     return new Credentials(key, chain, id, issuers.with(ringKeys), requiredWork);
   }
 
-  /**
-   * Returns the credentials with another certificate for the same key.
-   *
-   * @throws IllegalArgumentException unless it is a member's valid certificate of the same ring key
-   */
-  public Credentials reissued(String admission, Instant now) {
-    List<X509Certificate> next = Certificates.ofPem(admission);
-    boolean isValid =
-        next.subList(1, next.size()).equals(chain.subList(1, chain.size()))
-            && issuers.admitsMember(next, now);
-    if (!isValid) {
-      throw new IllegalArgumentException(
-          "the new certificate is not a member's valid certificate of the same ring key");
-    }
-    return checked(key, next, issuers);
-  }
-
-  /** Returns the certificates, which are public. */
-  public String chainPem() {
-    return Certificates.toPem(chain);
-  }
-
   public List<String> issuerNames() {
     return issuers.names();
   }

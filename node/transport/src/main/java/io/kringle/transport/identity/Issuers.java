@@ -61,11 +61,6 @@ final class Issuers {
     return certificates.stream().map(Certificates::subject).sorted().toList();
   }
 
-  /** Returns whether a chain is valid and admits its holder as a member, revocations aside. */
-  boolean admitsMember(List<X509Certificate> chain, Instant now) {
-    return check(chain, new Revocations(), now) instanceof Proven proven && !proven.isClient();
-  }
-
   /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
   CertificateVerdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
     X509Certificate node = chain.get(0);

@@ -166,8 +166,8 @@ public final class PeerAuthenticator {
   }
 
   /**
-   * Whether a verified certificate proves an id. In an open ring, which assigns positions itself, a
-   * bare key proves its id at {@linkplain EvenIds any position}.
+   * Whether a verified certificate proves an id. It proves its id at {@linkplain EvenIds any
+   * position}, so that a member can move; only a bare key in a ring that requires proof does not.
    */
   public boolean proves(CertificateVerdict.Proven proof, Id id) {
     return proves(proof.id(), proof.issuer().isEmpty(), id);
@@ -179,9 +179,9 @@ public final class PeerAuthenticator {
   }
 
   private boolean proves(Id certified, boolean isBareKey, Id id) {
-    return isBareKey && !mode.requiresProof()
-        ? EvenIds.haveSameKey(certified, id)
-        : certified.equals(id);
+    return isBareKey && mode.requiresProof()
+        ? certified.equals(id)
+        : EvenIds.haveSameKey(certified, id);
   }
 
   /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */

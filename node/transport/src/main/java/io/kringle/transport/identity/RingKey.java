@@ -143,28 +143,6 @@ public final class RingKey {
     return issue(Certificates.NODE, admission, now);
   }
 
-  /**
-   * Returns the content of a member's certificate with another id and lifetime.
-   *
-   * @throws IllegalArgumentException unless this key has issued it to a member, and it is valid
-   */
-  public Admission moved(String pem, Id id, Duration validity, Instant now) {
-    List<X509Certificate> chain = Certificates.ofPem(pem);
-    X509Certificate node = chain.get(0);
-    if (!new Issuers(List.of(certificate)).admitsMember(chain, now)) {
-      throw new IllegalArgumentException(
-          "'%s' has no valid member's certificate of this ring key: select its key with --key"
-              .formatted(Certificates.subject(node)));
-    }
-    return new Admission(
-        node.getPublicKey(),
-        Optional.of(id),
-        Certificates.subject(node),
-        validity,
-        Certificates.tags(node),
-        Certificates.hosts(node));
-  }
-
   /** Issues a certificate with which a node can only be a client. */
   public Admitted admitClient(Admission admission, Instant now) {
     return issue(Certificates.CLIENT + ":", admission, now);

@@ -153,10 +153,15 @@ class PeerAuthenticatorTest {
           .isEqualTo(mode == Mode.OPEN || mode == Mode.PREFER);
       assertThat(node.provesOwn(moved.next())).isFalse();
     }
-    Credentials admitted = member("oven").credentials();
-    PeerAuthenticator migrating =
-        new PeerAuthenticator(Mode.PREFER, () -> admitted, InstantSource.fixed(NOW));
-    assertThat(migrating.provesOwn(EvenIds.at(admitted.id().fraction() + 0.5, admitted.id())))
-        .isFalse();
+  }
+
+  @Test
+  void certificateProvesItsIdAtAnyPositionAndNoOtherId() {
+    PeerAuthenticator node = member("oven");
+    Id certified = node.credentials().id();
+    Id moved = EvenIds.at(certified.fraction() + 0.5, certified);
+
+    assertThat(node.provesOwn(moved)).isTrue();
+    assertThat(node.provesOwn(moved.next())).isFalse();
   }
 }

@@ -75,11 +75,7 @@ record Rebalancing(
         .askAny(
             node ->
                 node.feature(MoveService.class)
-                    .start(
-                        move.from().toString(),
-                        move.to().toString(),
-                        Optional.empty(),
-                        Operator.TIMEOUT))
+                    .start(move.from().toString(), move.to().toString(), Operator.TIMEOUT))
         .map(started -> awaitEnd(machine))
         .flatMap(status -> terminal.failed(status.state() + " " + status.detail()));
   }

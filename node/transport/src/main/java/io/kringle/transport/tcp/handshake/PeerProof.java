@@ -70,7 +70,7 @@ public final class PeerProof {
    * @param at the remote address; empty if the connection is closed
    */
   public void check(Hello hello, Optional<InetAddress> at) throws HandshakeException {
-    if (isRequired() && verdict instanceof Proven proven && !proven.id().equals(hello.id())) {
+    if (isRequired() && verdict instanceof Proven proven && !proves(hello.id())) {
       throw HandshakeException.permanent(
           "the peer claims to be node %s, but its certificate '%s' belongs to node %s"
               .formatted(hello.id(), proven.name(), proven.id()));
