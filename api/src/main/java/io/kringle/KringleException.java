@@ -56,7 +56,9 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** Data does not match its hash, or a file changed while it was read. Nothing was stored. */
     CORRUPT,
     /** A disk or a disk quota is full. Nothing was stored. */
-    NO_SPACE
+    NO_SPACE,
+    /** The access token of this client does not permit the operation, which had no effect. */
+    PERMISSION_DENIED
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

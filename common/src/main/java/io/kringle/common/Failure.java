@@ -47,7 +47,9 @@ public record Failure(Kind kind, String message) {
     /** Data does not match its hash. */
     CORRUPT,
     /** A disk or a quota is full. */
-    NO_SPACE
+    NO_SPACE,
+    /** The access token of the client does not permit the request, which had no effect. */
+    PERMISSION_DENIED
   }
 
   public static Failure of(Kind kind, String message) {

@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import io.kringle.common.access.Grant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,15 @@ public interface Links {
   /** Returns the open connection to a node. */
   default Optional<Link> to(Id peer) {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the permissions of a peer on its open connection. A member, the holder of a member's
+   * certificate, and any node of a ring without authentication have {@link Grant#OPEN}. A client
+   * without a connection has {@link Grant#NOTHING}.
+   */
+  default Grant grant(Peer peer) {
+    return Grant.OPEN;
   }
 
   /** Returns all open connections. */

@@ -1,5 +1,6 @@
 package io.kringle.auth;
 
+import io.kringle.common.access.Grant;
 import io.kringle.spi.FrontendContext;
 import java.io.IOException;
 import java.net.InetAddress;

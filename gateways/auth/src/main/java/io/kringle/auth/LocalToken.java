@@ -2,6 +2,8 @@ package io.kringle.auth;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.common.io.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
+import io.kringle.common.access.Grant;
 import io.kringle.spi.FrontendContext;
 import java.security.SecureRandom;
 import java.time.Duration;

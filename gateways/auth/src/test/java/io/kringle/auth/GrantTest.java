@@ -2,6 +2,8 @@ package io.kringle.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

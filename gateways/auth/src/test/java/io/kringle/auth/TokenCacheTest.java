@@ -2,6 +2,7 @@ package io.kringle.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.access.Grant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.kringle.console;
 
-import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.RouteBuilder.get;
 

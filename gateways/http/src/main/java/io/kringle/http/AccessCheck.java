@@ -4,7 +4,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;

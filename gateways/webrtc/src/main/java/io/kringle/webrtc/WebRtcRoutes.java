@@ -1,6 +1,6 @@
 package io.kringle.webrtc;
 
-import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.RouteBuilder.get;

@@ -8,6 +8,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.kringle.Kringle;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.auth.Role;
+import io.kringle.common.access.Role;
 import io.kringle.http.route.PathTemplate;
 import io.kringle.http.route.Permission;
 import io.kringle.http.route.ProblemException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.access.Grant;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
@@ -116,20 +117,25 @@ class ClientGateTest {
 
   private void assertRefused(Message message, String reason) {
     effects.clear();
-    assertThat(gate.admits(CLIENT, message)).isFalse();
+    assertThat(gate.admits(CLIENT, Grant.OPEN, message)).isFalse();
     boolean isHop = message instanceof Hop;
     assertThat(effects)
         .containsExactly(
-            Event.of("client-message-refused").with(CLIENT).with("reason", reason),
+            Event.of("client-message-refused")
+                .with(CLIENT)
+                .with("token", "none")
+                .with("reason", reason),
             new Refusal(isHop ? 8 : 0, isHop ? 7 : 0, Failure.Kind.REFUSED, reason));
   }
 
   @Test
   void membersAndHonestClientsPass() {
-    assertThat(gate.admits(MEMBER, new RingMessage.Failed(List.of(MEMBER)))).isTrue();
+    assertThat(gate.admits(MEMBER, Grant.OPEN, new RingMessage.Failed(List.of(MEMBER)))).isTrue();
     assertThat(
             gate.admits(
-                CLIENT, hop(CLIENT, encoded(new TreeMessage.JoinTree("t", CLIENT, 1, true)))))
+                CLIENT,
+                Grant.OPEN,
+                hop(CLIENT, encoded(new TreeMessage.JoinTree("t", CLIENT, 1, true)))))
         .isTrue();
     assertThat(effects).isEmpty();
     gate.checkInvariants();
@@ -165,10 +171,10 @@ class ClientGateTest {
     assertRefused(
         hop(CLIENT, encoded(new WriteAll(List.of(other, token)))),
         "a client may send WriteAll" + rule);
-    assertThat(gate.admits(MEMBER, hop(MEMBER, encoded(token)))).isTrue();
+    assertThat(gate.admits(MEMBER, Grant.OPEN, hop(MEMBER, encoded(token)))).isTrue();
     for (Message allowed :
         List.of(other, new WriteAll(List.of(other)), new RecordMessage.Read(token.write().key()))) {
-      assertThat(gate.admits(CLIENT, hop(CLIENT, encoded(allowed)))).isTrue();
+      assertThat(gate.admits(CLIENT, Grant.OPEN, hop(CLIENT, encoded(allowed)))).isTrue();
     }
   }
 
@@ -192,7 +198,8 @@ class ClientGateTest {
 
   @Test
   void clientLogsRefusalUnrelatedToAnyRequest() {
-    assertThat(gate.admits(MEMBER, new Refusal(0, 0, Failure.Kind.REFUSED, "why"))).isTrue();
+    assertThat(gate.admits(MEMBER, Grant.OPEN, new Refusal(0, 0, Failure.Kind.REFUSED, "why")))
+        .isTrue();
 
     assertThat(effects)
         .containsExactly(Event.of("message-refused-by-peer").with(MEMBER).with("reason", "why"));

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Event;
@@ -45,7 +46,7 @@ final class ClientGate {
   }
 
   /** Returns whether the layers may see a message. If not, its sender is told why. */
-  boolean admits(Peer from, Message message) {
+  boolean admits(Peer from, Grant grant, Message message) {
     if (message instanceof Refusal refusal && refusal.request() == NO_REQUEST) {
       String reason = brief(refusal.text());
       world.report(Event.of("message-refused-by-peer").with(from).with("reason", reason));
@@ -54,7 +55,7 @@ final class ClientGate {
       return true;
     }
     Optional<Failure> objection = objection(from, message, 0);
-    objection.ifPresent(failure -> refuse(from, message, failure));
+    objection.ifPresent(failure -> refuse(from, grant, message, failure));
     return objection.isEmpty();
   }
 
@@ -110,10 +111,14 @@ final class ClientGate {
   }
 
   /** A refused hop is acknowledged, so that it is not resent, and its request fails. */
-  private void refuse(Peer client, Message message, Failure failure) {
+  private void refuse(Peer client, Grant grant, Message message, Failure failure) {
     refused++;
     lastViolation = client + ": " + failure.message();
-    world.report(Event.of("client-message-refused").with(client).with("reason", failure.message()));
+    world.report(
+        Event.of("client-message-refused")
+            .with(client)
+            .with("token", grant.id())
+            .with("reason", failure.message()));
     long request =
         message instanceof Hop hop && hop.kind() != Kind.ROUTE ? hop.request() : NO_REQUEST;
     long acked = message instanceof Hop hop ? hop.sequence() : 0;

@@ -4,6 +4,7 @@ import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.health.MemberHealth;
@@ -185,7 +186,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void received(Peer from, Message message) {
-    if (!gate.admits(from, message)) {
+    received(from, world.links().grant(from), message);
+  }
+
+  @Override
+  public void received(Peer from, Grant grant, Message message) {
+    if (!gate.admits(from, grant, message)) {
       return;
     }
     ring.heard(from);

@@ -1,7 +1,7 @@
 package io.kringle.store.http;
 
-import static io.kringle.auth.Role.READ;
-import static io.kringle.auth.Role.WRITE;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WRITE;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 

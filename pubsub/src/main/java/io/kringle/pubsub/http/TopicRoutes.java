@@ -1,10 +1,10 @@
 package io.kringle.pubsub.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.MONITOR;
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.READ;
-import static io.kringle.auth.Role.WORK;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.choice;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
@@ -31,7 +31,7 @@ import io.kringle.Retention;
 import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Body;

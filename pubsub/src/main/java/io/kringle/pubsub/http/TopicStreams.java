@@ -4,8 +4,8 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 
 import io.kringle.KringleTopics;
-import io.kringle.auth.Grant;
-import io.kringle.auth.Role;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;

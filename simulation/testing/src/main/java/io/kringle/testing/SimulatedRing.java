@@ -3,6 +3,7 @@ package io.kringle.testing;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -165,6 +166,13 @@ public final class SimulatedRing<S> implements AutoCloseable {
    */
   public int addClient() {
     return add(Map.of("client", true));
+  }
+
+  /** Starts a new client whose access token has these permissions, and returns its number. */
+  public int addClient(Grant grant) {
+    int client = addClient();
+    simulation.setGrant(member(client).id(), grant);
+    return client;
   }
 
   /** Kills a node as {@code kill -9} does. Its peers notice, and its durable data survives. */

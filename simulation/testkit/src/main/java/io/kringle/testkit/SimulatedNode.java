@@ -1,9 +1,11 @@
 package io.kringle.testkit;
 
 import io.kringle.common.Timer;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -106,7 +108,17 @@ public final class SimulatedNode {
     return stack;
   }
 
-  private final class SimulatedWorld implements World {
+  private final class SimulatedWorld implements World, Links {
+    @Override
+    public Links links() {
+      return this;
+    }
+
+    @Override
+    public Grant grant(Peer other) {
+      return simulation.grant(other);
+    }
+
     @Override
     public long now() {
       return clock.at(simulation.now());

@@ -1,5 +1,6 @@
 package io.kringle.testkit;
 
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
@@ -44,6 +45,7 @@ public final class Simulation {
   /** The offset of each node's time of day in milliseconds. */
   private final Map<Id, Long> ahead = new LinkedHashMap<>();
 
+  private final Map<Id, Grant> grants = new LinkedHashMap<>();
   private final Map<Id, Integer> places = new LinkedHashMap<>();
   private final Set<Endpoint> gone = new LinkedHashSet<>();
   private final SimulatedNode outside;
@@ -128,6 +130,15 @@ public final class Simulation {
   /** Makes the clock and timers of a node faster by this fraction, or slower if it is negative. */
   public void drift(Id id, double rate) {
     clock(id).drift(now, rate);
+  }
+
+  /** Sets the permissions that other nodes see for a client. Default: {@link Grant#OPEN}. */
+  public void setGrant(Id client, Grant grant) {
+    grants.put(client, grant);
+  }
+
+  Grant grant(Peer peer) {
+    return peer.isClient() ? grants.getOrDefault(peer.id(), Grant.OPEN) : Grant.OPEN;
   }
 
   /** Sets the offset of a node's time of day. */

@@ -60,7 +60,7 @@ final class ArchitectureTest {
     layers.put("common", List.of());
     layers.put("auth", List.of("api", "common"));
     layers.put("http", List.of("api", "common", "auth"));
-    layers.put("console", List.of("api", "auth", "http"));
+    layers.put("console", List.of("api", "common", "auth", "http"));
     layers.put("webrtc", List.of("api", "common", "auth", "http"));
     layers.put("ring", List.of("common"));
     layers.put("codec", List.of("common", "ring"));

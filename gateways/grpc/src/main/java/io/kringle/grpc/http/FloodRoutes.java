@@ -1,6 +1,6 @@
 package io.kringle.grpc.http;
 
-import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.RouteBuilder.post;

@@ -1,8 +1,8 @@
 package io.kringle.grpc.mesh;
 
-import io.kringle.auth.Grant;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.KeyedRateLimiter;
+import io.kringle.common.access.Grant;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;

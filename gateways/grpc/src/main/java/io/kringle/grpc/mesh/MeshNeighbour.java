@@ -1,7 +1,7 @@
 package io.kringle.grpc.mesh;
 
-import io.kringle.auth.Grant;
 import io.kringle.common.BackOff;
+import io.kringle.common.access.Grant;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshWorld.Reply;
 import java.time.Duration;

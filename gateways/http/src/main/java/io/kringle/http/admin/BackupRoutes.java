@@ -1,6 +1,6 @@
 package io.kringle.http.admin;
 
-import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.common.access.Role.ADMIN;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;

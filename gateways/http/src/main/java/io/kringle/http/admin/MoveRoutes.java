@@ -1,7 +1,7 @@
 package io.kringle.http.admin;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.Responses.json;

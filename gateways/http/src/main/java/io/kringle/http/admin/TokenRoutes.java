@@ -1,6 +1,6 @@
 package io.kringle.http.admin;
 
-import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.common.access.Role.ADMIN;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
@@ -12,10 +12,10 @@ import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.DurationText;
 import io.kringle.Names;
-import io.kringle.auth.Grant;
 import io.kringle.auth.IssuedToken;
-import io.kringle.auth.Role;
 import io.kringle.auth.Tokens;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.Body;

@@ -2,7 +2,7 @@ package io.kringle.http.openapi;
 
 import static io.kringle.http.route.RouteBuilder.get;
 
-import io.kringle.auth.Role;
+import io.kringle.common.access.Role;
 import io.kringle.http.RouteTable;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.route.Body;

@@ -1,6 +1,6 @@
 package io.kringle.http.route;
 
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.server.RequestBody;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.kringle.http.route;
 
-import io.kringle.auth.Grant;
-import io.kringle.auth.Role;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import java.util.List;
 import java.util.Optional;
 

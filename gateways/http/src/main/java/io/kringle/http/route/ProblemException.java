@@ -66,6 +66,7 @@ public final class ProblemException extends RuntimeException {
   private static int statusOf(KringleException.Kind kind) {
     return switch (kind) {
       case INVALID -> 400;
+      case PERMISSION_DENIED -> 403;
       case NO_ACCEPTOR, NO_SERVICE -> 404;
       case NOT_A_NUMBER, OVERFLOW -> 409;
       case NOT_HELD -> 409;

@@ -3,7 +3,7 @@ package io.kringle.http.route;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.Kringle;
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
 import io.kringle.spi.GatewaySettings;

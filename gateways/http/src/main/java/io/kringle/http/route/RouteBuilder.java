@@ -1,6 +1,6 @@
 package io.kringle.http.route;
 
-import io.kringle.auth.Role;
+import io.kringle.common.access.Role;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpMethod;

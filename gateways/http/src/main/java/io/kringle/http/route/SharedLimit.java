@@ -1,6 +1,6 @@
 package io.kringle.http.route;
 
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.kringle.http.route;
 
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.kringle.http.work;
 
-import static io.kringle.auth.Role.WORK;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;

@@ -3,7 +3,7 @@ package io.kringle.http.work;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.ResourceRequest;
-import io.kringle.auth.Role;
+import io.kringle.common.access.Role;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.auth.Grant;
+import io.kringle.common.access.Grant;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.server.Response;

@@ -3,8 +3,8 @@ package io.kringle.http.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.auth.Grant;
-import io.kringle.auth.Role;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.http.server.Permit;
 import io.kringle.http.server.RequestBody;
 import io.kringle.testkit.Await;

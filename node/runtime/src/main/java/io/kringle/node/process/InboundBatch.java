@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
+import io.kringle.common.access.Grant;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.Endpoint;
@@ -28,10 +29,10 @@ final class InboundBatch implements Inbound {
     this.watch = watch;
   }
 
-  private record Received(Peer from, Message message) implements Step {
+  private record Received(Peer from, Grant grant, Message message) implements Step {
     @Override
     public void run(ProtocolStack stack) {
-      stack.received(from, message);
+      stack.received(from, grant, message);
     }
 
     @Override
@@ -42,7 +43,12 @@ final class InboundBatch implements Inbound {
 
   @Override
   public void received(Peer from, Message message) {
-    add(new Received(from, message));
+    received(from, Grant.OPEN, message);
+  }
+
+  @Override
+  public void received(Peer from, Grant grant, Message message) {
+    add(new Received(from, grant, message));
   }
 
   @Override

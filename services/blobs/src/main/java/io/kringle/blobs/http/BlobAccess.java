@@ -2,8 +2,8 @@ package io.kringle.blobs.http;
 
 import io.kringle.BlobInfo;
 import io.kringle.KringleException;
-import io.kringle.auth.Role;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.common.access.Role;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import java.util.List;

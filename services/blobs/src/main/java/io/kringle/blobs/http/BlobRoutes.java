@@ -1,8 +1,8 @@
 package io.kringle.blobs.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.READ;
-import static io.kringle.auth.Role.WRITE;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WRITE;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.Responses.noContent;

@@ -1,7 +1,7 @@
 package io.kringle.calls.http;
 
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.WORK;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;

@@ -1,8 +1,8 @@
 package io.kringle.leases.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.MONITOR;
-import static io.kringle.auth.Role.WORK;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.Responses.noContent;

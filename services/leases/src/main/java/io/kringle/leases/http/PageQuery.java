@@ -1,7 +1,7 @@
 package io.kringle.leases.http;
 
 import io.kringle.KringleLeases;
-import io.kringle.auth.Role;
+import io.kringle.common.access.Role;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.kringle.leases.http;
 
-import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.Responses.ok;

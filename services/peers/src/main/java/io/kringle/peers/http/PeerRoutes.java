@@ -1,8 +1,8 @@
 package io.kringle.peers.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.MONITOR;
-import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.Responses.noContentOr404;

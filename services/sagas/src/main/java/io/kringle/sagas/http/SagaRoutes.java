@@ -1,8 +1,8 @@
 package io.kringle.sagas.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.READ;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
 import static io.kringle.http.model.Parameter.choice;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.integer;

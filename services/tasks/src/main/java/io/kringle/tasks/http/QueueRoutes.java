@@ -1,9 +1,9 @@
 package io.kringle.tasks.http;
 
-import static io.kringle.auth.Role.ADMIN;
-import static io.kringle.auth.Role.MONITOR;
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.READ;
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;

@@ -1,8 +1,8 @@
 package io.kringle.tasks.http;
 
-import static io.kringle.auth.Role.MONITOR;
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.READ;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContentOr404;

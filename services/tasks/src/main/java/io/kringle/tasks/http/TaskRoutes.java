@@ -1,8 +1,8 @@
 package io.kringle.tasks.http;
 
-import static io.kringle.auth.Role.PUBLISH;
-import static io.kringle.auth.Role.READ;
-import static io.kringle.auth.Role.WORK;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.choice;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;

@@ -1,7 +1,5 @@
-package io.kringle.auth;
+package io.kringle.common.access;
 
-import io.kringle.KringleTopics;
-import io.kringle.Names;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -38,6 +36,11 @@ public record Grant(
   public static final Grant NOTHING =
       new Grant("none", "none", EnumSet.noneOf(Role.class), List.of(), List.of(), Optional.empty());
 
+  // The Java API defines these too, and neither module depends on the other.
+  private static final String INTERNAL = ".kringle/";
+  private static final String DEAD_LETTER_PREFIX = "dead-letters/";
+  private static final int ABBREVIATED_LENGTH = 40;
+
   /** Copies the collections. */
   public Grant {
     Set<Role> copy = EnumSet.noneOf(Role.class);
@@ -58,8 +61,8 @@ public record Grant(
   }
 
   public Optional<String> keyDenial(Role role, String key) {
-    return key.startsWith(Names.INTERNAL)
-        ? Optional.of("keys that begin with " + Names.INTERNAL + " are reserved")
+    return key.startsWith(INTERNAL)
+        ? Optional.of("keys that begin with " + INTERNAL + " are reserved")
         : denial(role).or(() -> prefixDenial("keys", keys, key));
   }
 
@@ -73,8 +76,8 @@ public record Grant(
    */
   public Optional<String> topicDenial(Role role, String topic) {
     String source = topic;
-    while (source.startsWith(KringleTopics.DEAD_LETTER_PREFIX)) {
-      int endOfGroup = source.indexOf('/', KringleTopics.DEAD_LETTER_PREFIX.length());
+    while (source.startsWith(DEAD_LETTER_PREFIX)) {
+      int endOfGroup = source.indexOf('/', DEAD_LETTER_PREFIX.length());
       source = endOfGroup < 0 ? "" : source.substring(endOfGroup + 1);
     }
     return nameDenial(role, source);
@@ -99,8 +102,14 @@ public record Grant(
             ? "no " + what
             : what
                 + " that begin with "
-                + prefixes.stream().map(Names::abbreviate).collect(Collectors.joining(" or "));
-    String used = requested.isEmpty() ? "all" : Names.abbreviate(requested);
+                + prefixes.stream().map(Grant::abbreviate).collect(Collectors.joining(" or "));
+    String used = requested.isEmpty() ? "all" : abbreviate(requested);
     return Optional.of("the token '" + name + "' permits " + allowed + ", not " + used);
+  }
+
+  private static String abbreviate(String name) {
+    return name.length() <= ABBREVIATED_LENGTH
+        ? "'" + name + "'"
+        : "'" + name.substring(0, ABBREVIATED_LENGTH) + "…'";
   }
 }

@@ -1,4 +1,4 @@
-package io.kringle.auth;
+package io.kringle.common.access;
 
 import java.util.Locale;
 import java.util.Optional;
