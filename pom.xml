@@ -71,6 +71,7 @@
     <module>simulation/fixtures</module>
     <module>simulation/explorer</module>
     <module>simulation/workloads</module>
+    <module>node/client</module>
     <module>node/bundle</module>
     <module>gateways/spring-boot-starter</module>
     <module>bom</module>
@@ -290,6 +291,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -60,6 +60,11 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -14,7 +14,7 @@
   <artifactId>kringle-spring-boot-starter</artifactId>
 
   <name>Kringle Spring Boot starter</name>
-  <description>Runs a node as a bean of a Spring Boot 3.5 or 4 application.</description>
+  <description>Runs a client, or with kringle-node a member, as a bean of a Spring Boot 3.5 or 4 application.</description>
 
   <properties>
     <spring.allowed>true</spring.allowed>
@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-node</artifactId>
+      <artifactId>kringle-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -45,6 +45,11 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

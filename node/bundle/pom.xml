@@ -14,7 +14,7 @@
   <artifactId>kringle-node</artifactId>
 
   <name>Kringle node</name>
-  <description>A node with all standard features: the one artifact that an application depends on.</description>
+  <description>A member or client with all standard features, the storage engines, HTTP, the console and WebRTC.</description>
 
   <properties>
     <!-- Its tests wait for real time more than they work. -->
@@ -24,42 +24,12 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-node-runtime</artifactId>
-    </dependency>
-    <!-- The list of features. Each is found by ServiceLoader, and each may be excluded. -->
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-occ-store</artifactId>
+      <artifactId>kringle-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-pubsub</artifactId>
+      <artifactId>kringle-storage</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-tasks</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-leases</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-sagas</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-blobs</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-peers</artifactId>
-    </dependency>
-
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-http</artifactId>

@@ -24,10 +24,6 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
@@ -45,6 +41,11 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

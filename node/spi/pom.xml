@@ -14,7 +14,7 @@
   <artifactId>kringle-node-spi</artifactId>
 
   <name>Kringle node SPI</name>
-  <description>The interfaces that a feature implements, and the services that a node offers to features.</description>
+  <description>The interfaces that a feature or a storage engine implements, and the services that a node offers to features.</description>
 
   <dependencies>
     <dependency>

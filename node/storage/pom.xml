@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-replication</artifactId>
+      <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>

@@ -46,10 +46,43 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The tests start members. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- ShopAsClientTest runs the shop on this class path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runtime-classpath</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/runtime-classpath.txt</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>runtime-libraries</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-testkit</artifactId>
     </dependency>
     <!-- Only for ServiceContract, whose subclasses are tests and bring both. -->

@@ -48,7 +48,7 @@ public interface Kringle extends AutoCloseable {
   /**
    * Returns a new builder that configures and starts a node.
    *
-   * @throws IllegalStateException if kringle-node is not on the class path
+   * @throws IllegalStateException if neither kringle-client nor kringle-node is on the class path
    */
   static KringleBuilder builder() {
     return ServiceLoader.load(KringleBuilder.class, Kringle.class.getClassLoader())
@@ -56,7 +56,8 @@ public interface Kringle extends AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "cannot start a node: add kringle-node to the class path"));
+                    "cannot start a node: add the dependency io.kringle:kringle-client for a"
+                        + " client, or io.kringle:kringle-node for a member"));
   }
 
   /**

@@ -83,7 +83,12 @@ public final class SettingsReader {
     return read(path, type, component -> valueOf(component, defaults));
   }
 
-  private <T extends Record> T read(
+  /**
+   * Reads a record, and takes the components that are not settings from {@code absent}.
+   *
+   * @throws IllegalArgumentException if a value is invalid; the message names the setting
+   */
+  public <T extends Record> T read(
       String path, Class<T> type, Function<RecordComponent, Object> absent) {
     RecordComponent[] components = type.getRecordComponents();
     Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);

@@ -1,5 +1,7 @@
 package io.kringle.spring;
 
+import io.kringle.node.config.Artifacts;
+import io.kringle.node.config.MissingArtifactException;
 import io.kringle.node.config.SettingDescription;
 import io.kringle.node.config.Suggestions;
 import java.math.BigDecimal;
@@ -54,6 +56,7 @@ final class SettingsBinder {
    * Returns the settings that the environment defines, by their name below {@code kringle}.
    *
    * @throws InvalidConfigurationPropertyValueException if a property is not a setting
+   * @throws MissingArtifactException if it is a setting of an absent module
    */
   Map<String, Object> bind() {
     ConfigurationPropertySources.get(environment).forEach(this::checkNames);
@@ -131,6 +134,14 @@ final class SettingsBinder {
 
   private void reportUnknown(
       ConfigurationPropertyName name, ConfigurationPropertySource source, boolean isShared) {
+    Optional<MissingArtifactException> missing = Artifacts.ofSetting(name.subName(1).toString());
+    if (missing.isPresent()) {
+      if (!isShared) {
+        throw missing.get();
+      }
+      LOG.warn("Ignoring a property: {}", missing.get().getMessage());
+      return;
+    }
     List<String> known =
         Stream.concat(OF_THE_STARTER.stream(), settings.stream().map(SettingDescription::name))
             .toList();

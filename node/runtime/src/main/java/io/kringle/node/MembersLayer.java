@@ -8,6 +8,7 @@ import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
+import io.kringle.node.config.Release;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;

@@ -4,6 +4,7 @@ import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.common.Ranges;
+import io.kringle.node.config.Release;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;

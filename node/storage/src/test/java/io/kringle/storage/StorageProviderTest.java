@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Durability;
 import io.kringle.replication.ArcStorage;
 import io.kringle.storage.memory.MemoryStorage;
+import io.kringle.storage.rocks.RocksMemory;
 import io.kringle.storage.rocks.RocksStorage;
 import io.kringle.testkit.StepQueue;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Engines by their names. */
 final class StorageProviderTest {
   private static final StorageOptions OPTIONS =
-      new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, new StepQueue());
+      new StorageOptions(Durability.OS, 0, 0, List.of(RocksMemory.DEFAULT), new StepQueue());
 
   @Test
   void theMemoryEngineNeedsNoDirectory() throws IOException {

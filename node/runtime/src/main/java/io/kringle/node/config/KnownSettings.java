@@ -9,6 +9,7 @@ import io.kringle.common.settings.SettingsReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -84,6 +85,10 @@ final class KnownSettings {
         throw new IllegalArgumentException(
             ROOT + "." + name + " in " + where(value) + " is an object with settings, not a value");
       } else if (!leaves.containsKey(name)) {
+        Optional<MissingArtifactException> missing = Artifacts.ofSetting(name);
+        if (missing.isPresent()) {
+          throw missing.get();
+        }
         throw new IllegalArgumentException(
             "unknown setting " + ROOT + "." + name + " in " + where(value) + suggestion(name));
       }

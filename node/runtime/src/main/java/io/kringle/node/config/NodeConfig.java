@@ -13,10 +13,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.GatewaySettings;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.StorageProvider;
-import io.kringle.storage.memory.MemoryStorageProvider;
-import io.kringle.storage.rocks.RocksStorageProvider;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.tcp.TransportConfig;
@@ -182,7 +179,10 @@ public record NodeConfig(
   }
 
   private static StorageProvider storageProvider(Storage storage, Optional<Path> data) {
-    String fallback = data.isPresent() ? RocksStorageProvider.NAME : MemoryStorageProvider.NAME;
+    if (StorageProvider.installed().isEmpty()) {
+      throw Artifacts.missingStorage(data.isPresent());
+    }
+    String fallback = data.isPresent() ? "rocksdb" : "memory";
     return parse("store.engine: %2$s", storage.engine().orElse(fallback), StorageProvider::named);
   }
 
@@ -230,16 +230,21 @@ public record NodeConfig(
     }
   }
 
-  /** The settings of the storage engine, below {@code kringle.store}. */
+  /**
+   * The settings of the storage engine, below {@code kringle.store}.
+   *
+   * @param engineSettings the settings that the engines on the class path declare
+   */
   public record Storage(
       long reserveBytes,
       double memoryShare,
       Optional<String> engine,
       boolean acceptDamage,
-      RocksMemory rocksdb) {
+      List<Record> engineSettings) {
     private static final double MAX_MEMORY_SHARE = 0.8;
 
     public Storage {
+      engineSettings = List.copyOf(engineSettings);
       SettingRules.requireNotNegative("reserve", reserveBytes);
       SettingRules.require(
           memoryShare > 0 && memoryShare <= MAX_MEMORY_SHARE,
@@ -313,10 +318,20 @@ public record NodeConfig(
         reader.read("capacity.", Capacity.Settings.class),
         security(config),
         new Logging(config.getString("log.level"), config.getString("log.format")),
-        reader.read("store.", Storage.class),
+        reader.read("store.", Storage.class, other -> engineSettings(reader)),
         reader.read("http-gateway.", GatewaySettings.class),
         frontends(reader),
         StackConfig.read(reader));
+  }
+
+  private static List<Record> engineSettings(SettingsReader reader) {
+    List<Record> all = new ArrayList<>();
+    for (StorageProvider engine : StorageProvider.installed()) {
+      engine
+          .settings()
+          .ifPresent(type -> all.add(reader.read("store." + engine.name() + ".", type)));
+    }
+    return all;
   }
 
   private static List<Record> frontends(SettingsReader reader) {

@@ -65,8 +65,9 @@ final class SettingsEnvironment {
   }
 
   /**
-   * Returns a warning for each variable that is not a setting but resembles one. Other variables
-   * with the prefix belong to scripts, images or orchestrators, and are ignored silently.
+   * Returns a warning for each variable that is not a setting but resembles one, or belongs to an
+   * absent module. Other variables with the prefix belong to scripts, images or orchestrators, and
+   * are ignored silently.
    */
   static List<String> warnings(Map<String, String> environment, KnownSettings known) {
     // Without the prefix, which would make all short names look alike.
@@ -75,15 +76,21 @@ final class SettingsEnvironment {
     List<String> warnings = new ArrayList<>();
     for (String variable : new TreeSet<>(environment.keySet())) {
       if (variable.startsWith(PREFIX) && !SERVICE_LINK.matcher(variable).matches()) {
-        intended(variable.substring(PREFIX.length()), names)
-            .map(
-                name ->
-                    "Ignoring unknown environment variable %s; did you mean %s?"
-                        .formatted(variable, PREFIX + name))
+        Artifacts.ofVariable(variable)
+            .map(missing -> "Ignoring an environment variable: " + missing.getMessage())
+            .or(() -> misspelling(variable, names))
             .ifPresent(warnings::add);
       }
     }
     return warnings;
+  }
+
+  private static Optional<String> misspelling(String variable, List<String> names) {
+    return intended(variable.substring(PREFIX.length()), names)
+        .map(
+            name ->
+                "Ignoring unknown environment variable %s; did you mean %s?"
+                    .formatted(variable, PREFIX + name));
   }
 
   /** Finds the setting for a misspelling, or for a name with a suffix such as DATA_DIR. */

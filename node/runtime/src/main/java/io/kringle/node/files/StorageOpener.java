@@ -51,7 +51,7 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
             config.durability(),
             settings.reserveBytes(),
             (long) (Runtime.getRuntime().maxMemory() * settings.memoryShare()),
-            settings.rocksdb(),
+            settings.engineSettings(),
             steps);
     try {
       return open(data, options);

@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import io.kringle.Kringle;
+import io.kringle.node.config.Artifacts;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
@@ -40,11 +41,7 @@ final class Frontends {
             .ifPresent(server -> servers.put(frontend.name(), server));
       }
       if (context.http().isPresent() && !servers.containsKey(Frontend.HTTP)) {
-        throw new CompletionException(
-            "no HTTP gateway",
-            new IllegalStateException(
-                "kringle.http is set, but the HTTP gateway is not on the class path: add"
-                    + " kringle-http to the dependencies, or leave http empty"));
+        throw new CompletionException("no HTTP gateway", Artifacts.missingHttp());
       }
       return Map.copyOf(servers);
     } catch (CompletionException failed) {

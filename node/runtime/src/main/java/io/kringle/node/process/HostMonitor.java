@@ -8,7 +8,7 @@ import io.kringle.node.health.HealthCheck;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
-import io.kringle.storage.rocks.RocksStorage;
+import io.kringle.storage.SyncMetrics;
 import io.kringle.transport.tcp.TcpStats;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
 
   void attach(NodeStack stack) {
     stack.setHost(this::vitals);
-    if (storage instanceof RocksStorage onDisk) {
+    if (storage instanceof SyncMetrics onDisk) {
       onDisk.onSync(runtime.syncTimer());
     }
   }
@@ -51,7 +51,7 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
         .certificateExpiry()
         .map(Instant::getEpochSecond)
         .ifPresent(time -> metrics.gauge("certificate.expiry.timestamp.seconds", (double) time));
-    if (storage instanceof RocksStorage onDisk) {
+    if (storage instanceof SyncMetrics onDisk) {
       metrics.counter("storage.syncs", onDisk.syncs());
     }
 

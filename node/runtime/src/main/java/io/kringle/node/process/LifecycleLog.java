@@ -2,8 +2,8 @@ package io.kringle.node.process;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
-import io.kringle.node.Release;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.config.Release;
 import io.kringle.ring.Event;
 import java.util.Locale;
 import java.util.Optional;

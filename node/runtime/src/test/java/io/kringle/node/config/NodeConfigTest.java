@@ -7,7 +7,7 @@ import io.kringle.Durability;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.ring.Endpoint;
-import io.kringle.storage.RocksMemory;
+import io.kringle.storage.rocks.RocksMemory;
 import io.kringle.transport.tcp.TcpConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,7 +135,7 @@ class NodeConfigTest {
     NodeConfig config = NodeConfig.defaults();
 
     assertThat(config.layers()).isEqualTo(StackConfig.DEFAULT);
-    assertThat(config.storage().rocksdb()).isEqualTo(RocksMemory.DEFAULT);
+    assertThat(config.storage().engineSettings()).containsExactly(RocksMemory.DEFAULT);
     assertThat(config.transport().limits(1 << 30))
         .usingRecursiveComparison()
         .ignoringFields("maxQueuedInAll")

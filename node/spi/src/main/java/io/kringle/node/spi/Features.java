@@ -26,6 +26,6 @@ public final class Features {
     return new IllegalStateException(
         "no feature provides "
             + type.getName()
-            + ": add its module to the class path (kringle-node includes all standard features)");
+            + ": add its module to the class path (kringle-client includes all standard features)");
   }
 }

@@ -8,12 +8,9 @@ import java.util.Optional;
 
 /** Provides the in-memory storage engine, {@link MemoryStorage}. */
 public final class MemoryStorageProvider implements StorageProvider {
-  /** The value of {@code kringle.store.engine} that selects this engine. */
-  public static final String NAME = "memory";
-
   @Override
   public String name() {
-    return NAME;
+    return "memory";
   }
 
   @Override

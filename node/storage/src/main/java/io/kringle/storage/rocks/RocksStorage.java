@@ -8,6 +8,7 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
+import io.kringle.storage.SyncMetrics;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.ChangeBatch;
 import io.kringle.storage.table.Done;
@@ -48,7 +49,7 @@ import org.rocksdb.WALRecoveryMode;
  * <p>Not thread-safe, except for {@link #syncs()}. With {@link Durability#FSYNC}, a dedicated
  * thread waits for the disk. A commit may stall when RocksDB cannot flush fast enough.
  */
-public final class RocksStorage extends TableStorage {
+public final class RocksStorage extends TableStorage implements SyncMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
   private static final long MEASURE_BYTES = 1 << 20;
 
@@ -192,12 +193,12 @@ public final class RocksStorage extends TableStorage {
     return durableSequence;
   }
 
-  /** Returns the number of fsyncs so far. Thread-safe. */
+  @Override
   public long syncs() {
     return syncCount.get();
   }
 
-  /** Sets the listener that receives the duration of each fsync, in nanoseconds, on its thread. */
+  @Override
   public void onSync(LongConsumer listener) {
     syncListener = listener;
   }

@@ -10,17 +10,19 @@ import java.util.Optional;
 
 /** Provides the RocksDB storage engine, {@link RocksStorage}. */
 public final class RocksStorageProvider implements StorageProvider {
-  /** The value of {@code kringle.store.engine} that selects this engine. */
-  public static final String NAME = "rocksdb";
-
   @Override
   public String name() {
-    return NAME;
+    return "rocksdb";
   }
 
   @Override
   public boolean isPersistent() {
     return true;
+  }
+
+  @Override
+  public Optional<Class<? extends Record>> settings() {
+    return Optional.of(RocksMemory.class);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Row;
@@ -74,7 +73,8 @@ final class RocksTables implements AutoCloseable {
       throw new IOException(
           "storage directory " + directory + " cannot be created or written: " + e, e);
     }
-    RocksTuning tuning = new RocksTuning(options.durability(), options.rocksdb(), damage);
+    RocksTuning tuning =
+        new RocksTuning(options.durability(), options.settings(RocksMemory.class), damage);
     try {
       List<ColumnFamilyHandle> families = new ArrayList<>();
       RocksDB database =

@@ -1,7 +1,6 @@
 package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.table.Table;
 import java.util.ArrayDeque;
 import java.util.Deque;

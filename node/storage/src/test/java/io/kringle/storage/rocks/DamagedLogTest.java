@@ -9,7 +9,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.ring.Id;
 import io.kringle.storage.DamagedStorageException;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.StorageOptions;
 import io.kringle.testkit.StepQueue;
 import java.io.IOException;
@@ -41,7 +40,7 @@ final class DamagedLogTest {
 
   private RocksStorage open(Path directory) throws IOException {
     return RocksStorage.open(
-        directory, new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, steps));
+        directory, new StorageOptions(Durability.OS, 0, 0, List.of(RocksMemory.DEFAULT), steps));
   }
 
   private static void commit(RocksStorage storage, int number) {
@@ -135,7 +134,8 @@ final class DamagedLogTest {
 
     RocksStorage found =
         RocksStorage.openBeforeDamage(
-            directory, new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, steps));
+            directory,
+            new StorageOptions(Durability.OS, 0, 0, List.of(RocksMemory.DEFAULT), steps));
     int left = entries(found);
     assertThat(left).isBetween(BATCHES / 2 - 10, BATCHES / 2 + 10);
     assertThat(found.metas()).containsExactly(new ArcStorage.Meta(1, bytes("applied " + left)));

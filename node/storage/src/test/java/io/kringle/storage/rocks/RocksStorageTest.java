@@ -13,7 +13,6 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.storage.DamagedStorageException;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.contract.StorageContract;
 import io.kringle.storage.table.Table;
@@ -56,7 +55,8 @@ final class RocksStorageTest extends StorageContract {
   private SpaceLevel roomWith(Path directory, long reserve) throws IOException {
     RocksStorage storage =
         RocksStorage.open(
-            directory, new StorageOptions(Durability.OS, reserve, 0, RocksMemory.DEFAULT, steps));
+            directory,
+            new StorageOptions(Durability.OS, reserve, 0, List.of(RocksMemory.DEFAULT), steps));
     SpaceLevel room = storage.space().level();
     storage.close();
     return room;
@@ -72,7 +72,7 @@ final class RocksStorageTest extends StorageContract {
 
   private RocksStorage open(Path directory, Durability durability) throws IOException {
     return RocksStorage.open(
-        directory, new StorageOptions(durability, 0, 0, RocksMemory.DEFAULT, steps));
+        directory, new StorageOptions(durability, 0, 0, List.of(RocksMemory.DEFAULT), steps));
   }
 
   /** A batch over all three tables, as an applied write makes one. */
@@ -294,7 +294,8 @@ final class RocksStorageTest extends StorageContract {
   void fullDiskReclaimsSpaceOfOverwrittenRows(boolean restart) throws IOException {
     Path directory = temporary.resolve("full");
     StorageOptions full =
-        new StorageOptions(Durability.OS, Long.MAX_VALUE / 2, 0, RocksMemory.DEFAULT, steps);
+        new StorageOptions(
+            Durability.OS, Long.MAX_VALUE / 2, 0, List.of(RocksMemory.DEFAULT), steps);
     RocksStorage first = RocksStorage.open(directory, full);
     Random random = new Random(1);
     for (int size : new int[] {400_000, 1}) {
@@ -328,7 +329,8 @@ final class RocksStorageTest extends StorageContract {
     Path directory = temporary.resolve("data");
     RocksMemory small = new RocksMemory(1 << 20, 1 << 20);
     RocksStorage storage =
-        RocksStorage.open(directory, new StorageOptions(Durability.OS, 0, 0, small, steps));
+        RocksStorage.open(
+            directory, new StorageOptions(Durability.OS, 0, 0, List.of(small), steps));
     for (int i = 0; i < 20_000; i++) {
       Batch batch = storage.batch();
       batch.putRecord(Id.ofKey("k" + i), "k" + i, Bytes.of(new byte[200]));

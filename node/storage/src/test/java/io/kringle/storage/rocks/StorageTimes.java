@@ -5,10 +5,10 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import io.kringle.storage.RocksMemory;
 import io.kringle.storage.StorageOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +36,8 @@ final class StorageTimes {
   private static void measure(Path directory, Durability durability) throws Exception {
     RocksStorage storage =
         RocksStorage.open(
-            directory, new StorageOptions(durability, 0, 0, RocksMemory.DEFAULT, Runnable::run));
+            directory,
+            new StorageOptions(durability, 0, 0, List.of(RocksMemory.DEFAULT), Runnable::run));
     CountDownLatch confirmed = new CountDownLatch(COMMITS);
     long begun = System.nanoTime();
     for (int i = 0; i < COMMITS; i++) {

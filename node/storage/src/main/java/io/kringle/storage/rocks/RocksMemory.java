@@ -1,4 +1,4 @@
-package io.kringle.storage;
+package io.kringle.storage.rocks;
 
 import static io.kringle.common.SettingRules.require;
 

@@ -22,6 +22,15 @@ public interface StorageProvider {
   boolean isPersistent();
 
   /**
+   * Returns the public record to which the node binds the settings below {@code
+   * kringle.store.NAME}, for {@link StorageOptions#settings}. Their defaults go into the module's
+   * {@code reference.conf}.
+   */
+  default Optional<Class<? extends Record>> settings() {
+    return Optional.empty();
+  }
+
+  /**
    * Opens or creates the storage.
    *
    * @param directory owned by this storage, and possibly missing; present if the engine is
@@ -57,6 +66,13 @@ public interface StorageProvider {
     return Optional.empty();
   }
 
+  /** Returns the engines on the class path. */
+  static List<StorageProvider> installed() {
+    return ServiceLoader.load(StorageProvider.class).stream()
+        .map(ServiceLoader.Provider::get)
+        .toList();
+  }
+
   /**
    * Finds an engine on the class path.
    *
@@ -64,7 +80,7 @@ public interface StorageProvider {
    */
   static StorageProvider named(String name) {
     TreeMap<String, StorageProvider> providers = new TreeMap<>();
-    for (StorageProvider provider : ServiceLoader.load(StorageProvider.class)) {
+    for (StorageProvider provider : installed()) {
       StorageProvider other = providers.put(provider.name(), provider);
       if (other != null) {
         throw new IllegalStateException(

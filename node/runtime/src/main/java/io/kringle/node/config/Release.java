@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.config;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +9,7 @@ import java.util.Properties;
 public final class Release {
 
   /** Stands for a version that is not known. */
-  static final String UNKNOWN = "unknown";
+  public static final String UNKNOWN = "unknown";
 
   /** The version that the build recorded. */
   public static final String VERSION = read();
@@ -18,7 +18,8 @@ public final class Release {
 
   private static String read() {
     Properties build = new Properties();
-    try (InputStream in = Release.class.getResourceAsStream("version.properties")) {
+    try (InputStream in =
+        Release.class.getResourceAsStream("/io/kringle/node/version.properties")) {
       if (in != null) {
         build.load(in);
       }
