@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.codec.CertificatesRevoked;
+import io.kringle.codec.DuplicateRefused;
 import io.kringle.codec.GoAway;
 import io.kringle.codec.KryoCodec;
 import io.kringle.codec.LivenessProbe;
@@ -42,6 +43,7 @@ class MessageRolesTest {
           BlobMessage.ReportNow.class,
           ChannelMessage.class,
           Introduction.class,
+          DuplicateRefused.class,
           LivenessProbe.class,
           LivenessReply.class,
           RevocationsKnown.class,

@@ -357,12 +357,16 @@ public final class ClientRing implements Membership {
     }
   }
 
+  /**
+   * Two processes with one id want the same contact, which accepts only the first. So a client that
+   * has a contact continues, even if the other process has reached some member before it.
+   */
   @Override
   public void duplicateDetected(String reason) {
-    if (isActive) {
-      each(listener -> listener.duplicateDetected(reason));
-    } else {
+    if (!isActive) {
       stop(Failure.Kind.REFUSED, reason);
+    } else if (contact.isEmpty()) {
+      each(listener -> listener.duplicateDetected(reason));
     }
   }
 

@@ -41,6 +41,15 @@ public final class EvenIds {
     return at(one, other).equals(one);
   }
 
+  /**
+   * Whether two ids belong to one node. Unlike {@link #haveSameKey}, it tells apart ids that were
+   * chosen by hand, and end in zeros.
+   */
+  public static boolean areOneNode(Id one, Id other) {
+    return one.equals(other)
+        || (one.middle() == other.middle() && one.middle() != 0 && haveSameKey(one, other));
+  }
+
   /** Returns the share of all keys, 0 to 1, that each node leads, for distinct ascending ids. */
   public static double[] ledShares(List<Id> sorted) {
     double[] gaps = gaps(sorted);

@@ -57,6 +57,24 @@ final class ClientRingReplacementTest extends OneNode {
   }
 
   @Test
+  void aRefusalAsADuplicateEndsOnlyAClientWithoutAContact() {
+    List<String> ended = new ArrayList<>();
+    client.listen(
+        new RingListener() {
+          @Override
+          public void duplicateDetected(String reason) {
+            ended.add(reason);
+          }
+        });
+
+    client.duplicateDetected("without a contact");
+    respond();
+    client.duplicateDetected("with a contact");
+
+    assertThat(ended).containsExactly("without a contact");
+  }
+
+  @Test
   void clientStopsWhenMemberAddressHasOtherRingAndRestStaySilent() {
     silent(NEAR, FAR);
     foreign(FAR.endpoint());

@@ -42,6 +42,8 @@ interface NodeInstance {
     RING_ABANDONED,
     /** Another ring has taken the place of this client's ring. */
     RING_REPLACED,
+    /** The ring no longer accepts this process. Its data stays as it is. */
+    REJECTED,
     /** The node must restart as a new member without records. */
     OUTDATED
   }

@@ -356,10 +356,14 @@ final class ProcessNode implements NodeInstance {
       ending.complete(new Ending(Cause.RING_REPLACED, reason));
     }
 
-    /** Ends this instance. Later instances detect the same duplicate when they join. */
+    /** Ends this instance. Later instances of a member detect the same duplicate when they join. */
     @Override
     public void duplicateDetected(String reason) {
-      broken.accept(ApiFailures.cannotStart(reason));
+      if (config.client()) {
+        ending.complete(new Ending(Cause.REJECTED, reason));
+      } else {
+        broken.accept(ApiFailures.cannotStart(reason));
+      }
     }
 
     /**

@@ -251,6 +251,11 @@ final class RestartingSupervisor implements Supervisor {
         factory.becomeNewMember(ending.reason());
         restart();
       }
+      case REJECTED -> {
+        calls.close();
+        old.close();
+        giveUp(new KringleException(KringleException.Kind.CLOSED, ending.reason()));
+      }
       case RING_REPLACED -> {
         // A client does not join the new ring by itself, because the versions, offsets and tokens
         // that its application holds mean nothing there.

@@ -364,8 +364,13 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private void sendGoAway() {
-    byte[] goAway = context.codec().encode(new GoAway());
-    ByteBuf frame = Unpooled.buffer().writeInt(goAway.length).writeBytes(goAway);
+    sendNow(new GoAway());
+  }
+
+  /** Writes a message that bypasses the send queue. */
+  void sendNow(Message message) {
+    byte[] bytes = context.codec().encode(message);
+    ByteBuf frame = Unpooled.buffer().writeInt(bytes.length).writeBytes(bytes);
     channel().writeAndFlush(frame, channel().voidPromise());
   }
 

@@ -26,7 +26,7 @@ sealed interface ConnectionEnd {
   /** The dialled node refused, as it belongs to another ring. */
   record OtherRing(io.kringle.ring.OtherRing ring, String reason) implements ConnectionEnd {}
 
-  /** The dialled node refused, as another process with this node's id and incarnation is alive. */
+  /** The dialled node refused, as another process with this node's key is alive. */
   record Duplicate(String reason) implements ConnectionEnd {}
 
   /** This node has dialled itself. */

@@ -72,8 +72,8 @@ final class ConnectionQuota {
     return !pinned.containsKey(id);
   }
 
-  Optional<Peer> pinned(Id id) {
-    return Optional.ofNullable(pinned.get(id));
+  Collection<Peer> pinned() {
+    return pinned.values();
   }
 
   boolean mayBeginHandshake(InetAddress from) {

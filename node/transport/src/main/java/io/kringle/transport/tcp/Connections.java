@@ -1,6 +1,7 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.codec.CertificatesRevoked;
+import io.kringle.codec.DuplicateRefused;
 import io.kringle.codec.LivenessProbe;
 import io.kringle.codec.LivenessReply;
 import io.kringle.codec.RevocationsKnown;
@@ -11,7 +12,9 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownMessage;
+import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Handshake;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -48,17 +51,8 @@ final class Connections implements ConnectionListener {
     this.links = links;
     this.sides = new SideLinks(context, sockets);
     this.quota = new ConnectionQuota(context.config(), connections, links::isIdle, links::retire);
-    this.duplicates =
-        new DuplicateIdResolver(
-            context,
-            id -> links.current(id).map(Connection::peer).or(() -> quota.pinned(id)),
-            this::probe);
+    this.duplicates = new DuplicateIdResolver(context, links, quota);
     this.dialBacks = new DialBacks(context, sockets, this::reached);
-  }
-
-  private void probe(Endpoint at) {
-    int length = context.codec().encodeToBuffer(new LivenessProbe());
-    links.contact(at, context.codec().buffer(), length);
   }
 
   List<Connection> all() {
@@ -175,8 +169,8 @@ final class Connections implements ConnectionListener {
 
   @Override
   public void opened(Connection connection) {
-    duplicates.onAlive(connection.peer());
     links.opened(connection);
+    duplicates.onAlive(connection);
   }
 
   /** {@inheritDoc} Those that are not the transport's own go to the node. */
@@ -185,7 +179,9 @@ final class Connections implements ConnectionListener {
     if (message instanceof LivenessProbe) {
       links.sendOwn(from, new LivenessReply());
     } else if (message instanceof LivenessReply) {
-      duplicates.onAlive(from);
+      links.current(from.id()).ifPresent(duplicates::onAlive);
+    } else if (message instanceof DuplicateRefused refused) {
+      refusedAsDuplicate(from, refused);
     } else if (message instanceof RevocationsKnown known) {
       links.revocations.compare(known, reply -> links.sendOwn(from, reply));
     } else if (message instanceof CertificatesRevoked revoked) {
@@ -194,6 +190,15 @@ final class Connections implements ConnectionListener {
       sentUnknown(from, unknown.number());
     } else {
       context.inbound().received(from, message);
+    }
+  }
+
+  /** Like the refusal of a join, it counts only from a member, and not in a public ring. */
+  private void refusedAsDuplicate(Peer from, DuplicateRefused refused) {
+    if (context.ring().isJoining()
+        && !from.isClient()
+        && context.authenticator().mode() != Mode.PUBLIC) {
+      context.inbound().duplicateDetected(Handshake.printable(refused.reason()));
     }
   }
 
@@ -215,7 +220,6 @@ final class Connections implements ConnectionListener {
     if (!connections.remove(connection)) {
       return;
     }
-    duplicates.closed(connection);
     dialBacks.closed(connection);
     connection
         .dialledEndpoint()
@@ -224,6 +228,7 @@ final class Connections implements ConnectionListener {
       context.inbound().duplicateDetected(copy.reason());
     }
     links.closed(connection);
+    duplicates.closed(connection);
     if (connections.isEmpty()) {
       whenEmpty.run();
     }

@@ -1,7 +1,8 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.ring.Endpoint;
+import io.kringle.codec.DuplicateRefused;
 import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.tcp.handshake.Greeting;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -141,7 +142,7 @@ final class HandshakeHandler {
       sendRefusal(new Refusal(false, TransportContext.ITSELF));
       connection.markEnded(new ConnectionEnd.Broken("this node has connected to itself"));
     } else if (!connection.isDialled() && context.isDuplicate(hello)) {
-      refuseDuplicate(hello, context.self().endpoint());
+      refuseDuplicate(hello, context.self());
     } else {
       consider(hello);
     }
@@ -208,15 +209,22 @@ final class HandshakeHandler {
     }
   }
 
-  /** Refuses a duplicate of the live node at {@code original}. */
-  void refuseDuplicate(Hello hello, Endpoint original) {
+  /** Refuses a duplicate of a live node. */
+  void refuseDuplicate(Hello hello, Peer original) {
     if (connection.isGreeting()) {
       String text =
-          "node %s is running at %s; the process at %s uses a copy of its data directory and must stop"
-              .formatted(hello.id(), original, hello.advertised());
+          "node %s is running %s; the process that runs %s has the same node key or a copy of its data directory, and must stop: give each process its own key"
+              .formatted(original.id(), where(original), where(hello.peer()));
+      if (hasGreeted) {
+        connection.sendNow(new DuplicateRefused(text));
+      }
       sendRefusal(new Greeting.InUse(text));
       fail(new ConnectionEnd.Refused(text));
     }
+  }
+
+  private static String where(Peer peer) {
+    return peer.isClient() ? "as a client" : "at " + peer.endpoint();
   }
 
   void refuseUnreachable(Greeting.Unreachable verdict) {

@@ -61,6 +61,9 @@ final class PeerLinks {
   /** Queues a frame; returns false if the queue is full. */
   boolean send(Peer to, byte[] message, int length, boolean isSecure) {
     PeerLink link = links.computeIfAbsent(to.id(), id -> newLink(to));
+    if (link.peer().isClient() && to.endpoint().isDialable()) {
+      connections.duplicates.suspect(to);
+    }
     if (!link.hasCapacity(length, connections.quota.isUnpinned(to.id()))) {
       if (link.isUnconnected() && link.hasNothingToSend()) {
         links.remove(to.id(), link);

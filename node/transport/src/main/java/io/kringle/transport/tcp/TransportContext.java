@@ -7,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.tcp.handshake.Greeting;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -79,11 +80,14 @@ record TransportContext(
     return hello.id().equals(self.id()) && hello.session() == session;
   }
 
-  /** Whether the hello is from another process with this node's id and incarnation. */
+  /**
+   * Whether the hello is from another process with this node's key. A joining node may itself be
+   * the newcomer, so it says that only of a copy of its data directory.
+   */
   boolean isDuplicate(Hello hello) {
-    return hello.id().equals(self.id())
-        && hello.incarnation() == self.incarnation()
-        && hello.session() != session;
+    return EvenIds.areOneNode(hello.id(), self.id())
+        && hello.session() != session
+        && (hello.incarnation() == self.incarnation() || !ring.isJoining());
   }
 
   /** Throws if the sender of {@code hello} must be refused. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.tcp.TestNode.Numbered;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -18,8 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** One id and incarnation at two addresses: a copied data directory, or a node that has moved. */
+/** Two processes that claim to be one node: they share a key, or the node has restarted. */
 class DuplicateNodeIdTest {
   private static final Id ID = Id.ofKey("one");
 
@@ -62,7 +65,7 @@ class DuplicateNodeIdTest {
         .contains(
             ID.toString(),
             "is running at " + first.endpoint(),
-            "the process at " + copy.endpoint());
+            "the process that runs at " + copy.endpoint());
     eventually(() -> copy.contactRefused.size() == 1);
 
     first.send(witness.self(), new Numbered(3));
@@ -83,7 +86,7 @@ class DuplicateNodeIdTest {
         .contains(
             ID.toString(),
             "is running at " + first.endpoint(),
-            "the process at " + copy.endpoint());
+            "the process that runs at " + copy.endpoint());
     assertThat(first.doubles).isEmpty();
   }
 
@@ -142,14 +145,72 @@ class DuplicateNodeIdTest {
     }
   }
 
-  @Test
-  void newIncarnationIsNotTreatedAsDuplicate() {
-    TestNode first = one();
+  private TestNode process(Id id, boolean isClient, long incarnation, Optional<Id> ring) {
+    Optional<Endpoint> advertised = Optional.of(Endpoint.ofClient(id)).filter(any -> isClient);
+    TcpIdentity identity = new TcpIdentity(id, incarnation, advertised, TestNode.open());
+    return add(TestNode.start(loops.next(), identity, ring));
+  }
+
+  private TestNode connected(boolean isClient) {
+    TestNode first = process(ID, isClient, 1, Optional.of(TestNode.RING));
     first.send(witness.self(), new Numbered(1));
     eventually(() -> witness.numbers().contains(1));
-    TestNode reborn = add(TestNode.start(loops.next(), ID, Optional.of(TestNode.RING), 2));
-    reborn.send(witness.self(), new Numbered(2));
-    eventually(() -> witness.numbers().contains(2));
-    assertThat(reborn.doubles).isEmpty();
+    return first;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false,0", "true,true,0", "true,false,0", "false,true,0", "false,false,0.5"})
+  void refusesASecondProcessOfAKeyInAnyRoleAndPositionUntilTheFirstEnds(
+      boolean isFirstClient, boolean isSecondClient, double offset) {
+    TestNode first = connected(isFirstClient);
+    Id id = offset == 0 ? ID : EvenIds.at(ID.fraction() + offset, ID);
+    TestNode second = process(id, isSecondClient, 2, Optional.empty());
+
+    second.contact(witness.endpoint(), new Numbered(2));
+    eventually(() -> second.contactRefused.size() == 1);
+    assertThat(second.doubles).singleElement().asString().contains(ID.toString(), "same node key");
+    witness.send(first.self(), new Numbered(3));
+    eventually(() -> first.numbers().contains(3));
+    assertThat(witness.numbers()).containsExactly(1);
+    assertThat(witness.unreachable).isEmpty();
+
+    first.close();
+    nodes.remove(first);
+    second.contact(witness.endpoint(), new Numbered(4));
+    eventually(() -> witness.numbers().contains(4));
+  }
+
+  @Test
+  void tellsAMemberThatJoinsElsewhereThatAClientHasItsKey() {
+    TestNode client = connected(true);
+    TestNode joiner = process(ID, false, 2, Optional.empty());
+
+    witness.send(joiner.self(), new Numbered(2));
+
+    eventually(() -> !joiner.doubles.isEmpty());
+    assertThat(joiner.doubles.get(0)).contains("is running as a client");
+    assertThat(client.doubles).isEmpty();
+    assertThat(witness.unreachable).isEmpty();
+  }
+
+  @Test
+  void aJoiningDuplicateCannotStopTheFirstProcess() {
+    TestNode first = one();
+    TestNode joiner = process(ID, false, 2, Optional.empty());
+
+    first.contact(joiner.endpoint(), new Numbered(1));
+
+    eventually(() -> first.contactRefused.size() == 1);
+    assertThat(first.doubles).isEmpty();
+  }
+
+  @Test
+  void idsThatWereChosenByHandBelongToDifferentNodes() {
+    for (int digit : List.of(4, 8)) {
+      TestNode node =
+          process(Id.ofHex(digit + "0".repeat(39)), false, 1, Optional.of(TestNode.RING));
+      node.send(witness.self(), new Numbered(digit));
+      eventually(() -> witness.numbers().contains(digit));
+    }
   }
 }

@@ -104,7 +104,7 @@ class HandshakeTest {
     ByteBuf bytes = Unpooled.buffer();
     Handshake.write(bytes, new Refusal(false, "a\nb" + "x".repeat(5000)));
     Refusal read = (Refusal) Handshake.read(bytes).orElseThrow();
-    assertThat(read.reason()).startsWith("a?bxxx").hasSize(256);
+    assertThat(read.reason()).startsWith("a?bxxx").hasSize(320);
   }
 
   @Test

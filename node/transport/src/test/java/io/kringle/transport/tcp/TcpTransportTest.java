@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -300,9 +301,9 @@ class TcpTransportTest {
     TestNode twin = add(TestNode.start(loops.next(), Id.ofKey("a"), Optional.of(TestNode.RING), 2));
     a.contact(twin.endpoint(), new Numbered(1));
     eventually(() -> a.contactRefused.size() == 1);
-    assertThat(a.contactRefused.get(0).reason()).contains("same node id");
+    assertThat(a.contactRefused.get(0).reason()).contains("same node key");
     assertThat(twin.stats().lastRefusal())
-        .hasValueSatisfying(reason -> assertThat(reason).contains("same node id"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("same node key"));
   }
 
   @Test
@@ -371,10 +372,24 @@ class TcpTransportTest {
   @Test
   void aRestartedPeerReplacesTheOldConnection() {
     TestNode a = node("a");
-    TestNode first = node("b");
-    a.send(first.self(), new Numbered(1));
-    eventually(() -> first.count.get() == 1);
-    // The old process still holds its connection: as if the machine had been cut off and come back.
+    EventLoopGroup machine = TcpTransport.eventLoops(1);
+    CompletableFuture<Void> thawed = new CompletableFuture<>();
+    try (TestNode first = TestNode.start(machine.next(), "b")) {
+      a.send(first.self(), new Numbered(1));
+      eventually(() -> first.count.get() == 1);
+      // The old connection stays open and silent, as if the machine had been cut off.
+      machine.execute(thawed::join);
+      try {
+        assertIsReplaced(a, first);
+      } finally {
+        thawed.complete(null);
+      }
+    } finally {
+      machine.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+  }
+
+  private void assertIsReplaced(TestNode a, TestNode first) {
     TestNode second =
         add(TestNode.start(loops.next(), Id.ofKey("b"), Optional.of(TestNode.RING), 2));
     second.send(a.self(), new Numbered(2));

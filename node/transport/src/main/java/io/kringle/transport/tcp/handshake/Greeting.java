@@ -76,7 +76,7 @@ public sealed interface Greeting {
     }
   }
 
-  /** Refuses a node because another live process has the same id and incarnation. */
+  /** Refuses a node because another live process has its key. */
   record InUse(String reason) implements Greeting {}
 
   /**

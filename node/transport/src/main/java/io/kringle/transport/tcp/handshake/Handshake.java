@@ -54,7 +54,7 @@ public final class Handshake {
   private static final int DUPLICATE = 6;
   private static final int UNREACHABLE = 7;
   private static final int SIDE_HELLO = 8;
-  private static final int MAX_REASON = 256;
+  private static final int MAX_REASON = 320;
 
   private Handshake() {}
 
