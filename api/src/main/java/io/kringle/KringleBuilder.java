@@ -131,17 +131,19 @@ public interface KringleBuilder {
   }
 
   /**
-   * Lets several nodes bootstrap a new ring together. Give all of them the same seed list, which
-   * must include each of them. They start the ring once the expected number of seeds, including
-   * this node, is waiting. If a seed already belongs to a ring, the node joins that ring instead.
+   * Lets several nodes bootstrap a new ring together. Give all of them the same seeds, which must
+   * include each of them; one name may stand for them all. They start the ring once the expected
+   * number of them, including this node, is waiting. If a seed already belongs to a ring, the node
+   * joins that ring instead.
    *
-   * @param nodes the number of seeds that must be waiting; more than half of all seeds
+   * @param nodes the number of nodes that must be waiting. If that is more than half of the nodes
+   *     that start together, they never form two rings
    */
   default KringleBuilder expect(int nodes) {
     return set("expect", nodes);
   }
 
-  /** Allows the node to start a new ring if none of its seeds responds. */
+  /** Allows the node to start a new ring if none of its seeds, all IP addresses, responds. */
   default KringleBuilder mayStartRing() {
     return set("may-start-ring", true);
   }

@@ -93,6 +93,11 @@ public record Endpoint(String host, int port) {
     return IPV4.matcher(host).matches() || IPV6.matcher(host).matches();
   }
 
+  /** Whether the host is a name whose addresses may change, unlike those of localhost. */
+  public boolean isName() {
+    return isDialable() && !isAddress() && !isWildcard() && !host.equalsIgnoreCase("localhost");
+  }
+
   /** Whether the host is the wildcard address, which other nodes cannot connect to. */
   public boolean isWildcard() {
     return WILDCARD.matcher(host).matches();

@@ -84,6 +84,11 @@ public interface World extends Scheduler {
     return 512L << 20;
   }
 
+  /** Returns the name service. */
+  default Resolver resolver() {
+    return Resolver.NONE;
+  }
+
   /** Returns the node's connections. */
   default Links links() {
     return Links.NONE;

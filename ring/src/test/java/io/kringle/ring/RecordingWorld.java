@@ -1,11 +1,16 @@
 package io.kringle.ring;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** A world that records what is sent; its time passes when a test says so. */
@@ -19,6 +24,7 @@ public final class RecordingWorld implements World {
   private final List<Task> tasks = new ArrayList<>();
   private final List<Sent> sent = new ArrayList<>();
   private final List<Event> reported = new ArrayList<>();
+  private final Map<Endpoint, List<Endpoint>> names = new HashMap<>();
   private long now;
   private long order;
 
@@ -63,6 +69,31 @@ public final class RecordingWorld implements World {
   @Override
   public void report(Event event) {
     reported.add(event);
+  }
+
+  /** Sets the addresses of a name, which a lookup returns after a millisecond. */
+  public void publish(Endpoint name, Endpoint... addresses) {
+    names.put(name, List.of(addresses));
+  }
+
+  @Override
+  public Resolver resolver() {
+    return new Resolver() {
+      @Override
+      public boolean isName(Endpoint endpoint) {
+        return names.containsKey(endpoint);
+      }
+
+      @Override
+      public void resolve(Endpoint name, Consumer<Result<List<Endpoint>>> done) {
+        List<Endpoint> addresses = names.get(name);
+        Result<List<Endpoint>> answer =
+            addresses.isEmpty()
+                ? Result.failed(Failure.Kind.UNAVAILABLE, "no address")
+                : Result.ok(addresses);
+        after(Duration.ofMillis(1), () -> done.accept(answer));
+      }
+    };
   }
 
   /** What an operator could read, of one kind. */

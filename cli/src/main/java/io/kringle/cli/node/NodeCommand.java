@@ -56,7 +56,7 @@ public final class NodeCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Bootstrap a new ring once N of the nodes listed in --seeds are up. All seed"
-              + " nodes need the same --seeds, including their own address.")
+              + " nodes need the same --seeds, including their own address or a name for them all.")
   private Optional<Integer> expect = Optional.empty();
 
   @Option(

@@ -74,7 +74,7 @@ public final class ClientRing implements Membership {
     this.config = config;
     this.self = self;
     this.remembered = remembered;
-    search = new ClientSearch(world, remembered);
+    search = new ClientSearch(world, self.endpoint(), remembered);
     members = new KnownMembers(world, RingConfig.REMEMBER_DEAD);
     leaves = LeafSet.alone(self, config.leafSetSize());
   }
@@ -350,7 +350,7 @@ public final class ClientRing implements Membership {
   /** A permanent refusal by a seed is a configuration error, and ends the join. */
   @Override
   public void contactRefused(Endpoint endpoint, String reason) {
-    if (isRunning && !isActive && search.isSeed(endpoint)) {
+    if (isRunning && !isActive && search.isFinalRefusal(endpoint)) {
       stop(Failure.Kind.REFUSED, endpoint + " refused this node: " + reason);
     } else {
       contactFailed(endpoint, reason);

@@ -5,8 +5,10 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage.LeavesRequest;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,34 +22,48 @@ final class ClientSearch {
 
   private final World world;
   private final RememberedPeers remembered;
-  private List<Endpoint> seeds = List.of();
+  private final Seeds seeds;
+  private final Set<Endpoint> refusing = new LinkedHashSet<>();
   private Optional<JoinSearch> running = Optional.empty();
 
   /** Present from the first failed attempt to find the ring until one of its members responds. */
   private Optional<RingReplacement> outage = Optional.empty();
 
-  ClientSearch(World world, RememberedPeers remembered) {
+  ClientSearch(World world, Endpoint self, RememberedPeers remembered) {
+    seeds = new Seeds(world, self);
     this.world = world;
     this.remembered = remembered;
   }
 
   void setSeeds(List<Endpoint> given) {
-    seeds = List.copyOf(given);
+    seeds.set(given);
   }
 
-  boolean isSeed(Endpoint endpoint) {
-    return seeds.contains(endpoint);
+  /**
+   * Notes a permanent refusal, and returns whether it is final. That of a name's address is only if
+   * all addresses of the seeds have refused, because a stale address may belong to a stranger.
+   */
+  boolean isFinalRefusal(Endpoint endpoint) {
+    refusing.add(endpoint);
+    refusing.retainAll(seeds.addresses());
+    return seeds.configured().contains(endpoint)
+        || (seeds.contains(endpoint) && refusing.containsAll(seeds.addresses()));
   }
 
   List<Endpoint> contactPoints() {
     Stream<Endpoint> known = remembered.snapshot().stream().map(each -> each.peer().endpoint());
-    return Stream.concat(seeds.stream(), known).filter(Endpoint::isDialable).distinct().toList();
+    return Stream.concat(seeds.addresses().stream(), known)
+        .filter(Endpoint::isDialable)
+        .distinct()
+        .toList();
   }
 
   /** Starts the search, unless it is running. */
   void start() {
-    if (running.isEmpty() && !contactPoints().isEmpty()) {
-      running = Optional.of(new JoinSearch(world, new LeavesRequest(0), STRATEGY, contactPoints()));
+    if (running.isEmpty() && !(contactPoints().isEmpty() && seeds.names().isEmpty())) {
+      running =
+          Optional.of(
+              new JoinSearch(world, new LeavesRequest(0), STRATEGY, seeds, this::contactPoints));
       running.get().start();
     }
   }

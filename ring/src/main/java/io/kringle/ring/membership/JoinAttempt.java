@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * One attempt of a node to find its ring, to create it together with other seeds, or to be assigned
@@ -22,6 +23,8 @@ import java.util.Set;
  */
 final class JoinAttempt {
   static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   final JoinSearch search;
   private final RingContext node;
@@ -36,37 +39,74 @@ final class JoinAttempt {
   private final Set<Endpoint> refusing = new LinkedHashSet<>();
 
   /** Present if the node may create the ring with other seeds. */
-  private Optional<FoundingQuorum> founding = Optional.empty();
+  private final Optional<FoundingQuorum> founding;
 
+  private final OwnName ownName;
   private Timer nextLog = Timer.NONE;
+  private Timer nextCheck = Timer.NONE;
+
+  /** Present once a returning node has searched for long enough to serve alone. */
+  private Optional<Runnable> serveAlone = Optional.empty();
 
   JoinAttempt(
       RingContext node,
       RingMembership membership,
       JoinSearch.Strategy strategy,
-      List<Endpoint> contactPoints,
-      Optional<IdRequest> idRequest) {
+      Supplier<List<Endpoint>> contactPoints,
+      Optional<IdRequest> idRequest,
+      Optional<FoundingQuorum> founding) {
     this.node = node;
     this.membership = membership;
     this.since = node.world.now();
     this.wantsId = idRequest.isPresent();
+    this.founding = founding;
+    this.ownName = new OwnName(node.world, node.self.endpoint());
     RingMessage request = RingMessage.JoinRequest.of(node.self, idRequest);
-    this.search = new JoinSearch(node.world, request, strategy, contactPoints);
+    this.search = new JoinSearch(node.world, request, strategy, node.contacts.seeds, contactPoints);
   }
 
   void start() {
     nextLog = node.world.after(LOG_INTERVAL, this::log);
+    if (founding.isPresent() || ownName.isName()) {
+      nextCheck = node.world.after(CHECK_INTERVAL, this::check);
+    }
+    ownName.refresh();
     search.start();
   }
 
   void stop() {
     nextLog.cancel();
+    nextCheck.cancel();
     timers.forEach(Timer::cancel);
     search.stop();
   }
 
+  /** Looks at the conditions that time alone can fulfil. */
+  private void check() {
+    nextCheck = node.world.after(CHECK_INTERVAL, this::check);
+    ownName.refresh();
+    founding.ifPresent(this::foundIfDue);
+    serveAlone.ifPresent(this::serveAloneIfReachable);
+  }
+
+  /** Runs {@code task} after a delay, but not while this node's own name is late or stale. */
+  void serveAloneAfter(Duration delay, Runnable task) {
+    after(delay, () -> serveAloneIfReachable(task));
+  }
+
+  private void serveAloneIfReachable(Runnable task) {
+    boolean isLate = ownName.problem().isPresent() || (ownName.isName() && search.isUnreached());
+    serveAlone = Optional.of(task).filter(any -> isLate);
+    if (!isLate) {
+      task.run();
+    } else if (node.world.now() - since >= node.config.joinTimeout().toNanos()
+        && !membership.isMember()) {
+      timedOut();
+    }
+  }
+
   /** Runs a task after a delay, unless the attempt has ended by then. */
-  void after(Duration delay, Runnable task) {
+  private void after(Duration delay, Runnable task) {
     timers.add(node.world.after(delay, task));
   }
 
@@ -75,7 +115,11 @@ final class JoinAttempt {
   }
 
   void timedOut() {
-    membership.giveUp(Failure.of(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + missing()));
+    if (ownName.isName() && search.isCutOff()) {
+      refuseCutOff();
+    } else {
+      membership.giveUp(Failure.of(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + missing()));
+    }
   }
 
   private void log() {
@@ -87,14 +131,31 @@ final class JoinAttempt {
 
   /** Describes what the node is waiting for. */
   private String missing() {
-    return membership.isMember()
-        ? "responses from " + node.probes.size() + " nodes that will be its ring neighbours"
-        : founding.map(quorum -> quorum.progress() + "; ").orElse("") + search.reasons();
+    if (membership.isMember()) {
+      return "responses from " + node.probes.size() + " nodes that will be its ring neighbours";
+    }
+    List<String> parts = new ArrayList<>();
+    ownName.problem().ifPresent(parts::add);
+    founding.ifPresent(quorum -> parts.add(quorum.progress()));
+    if (founding.isEmpty() && membership.ringId().isEmpty() && isBehindSeedName()) {
+      parts.add(
+          "a seed name stands for this node too, and no other seed is in a ring; to start a new"
+              + " ring, set kringle.expect (--expect) to the number of its first nodes");
+    }
+    parts.add(search.reasons());
+    parts.removeIf(String::isEmpty);
+    return String.join("; ", parts);
+  }
+
+  private boolean isBehindSeedName() {
+    Seeds seeds = node.contacts.seeds;
+    return seeds.addresses().stream()
+        .anyMatch(each -> node.contacts.isSelf(each) && !seeds.namesOf(each).isEmpty());
   }
 
   /** Creates the ring if none is found, and the quorum chooses this node. */
-  void await(FoundingQuorum quorum) {
-    founding = Optional.of(quorum);
+  void awaitQuorum() {
+    FoundingQuorum quorum = founding.orElseThrow();
     if (wantsId) {
       waited(quorum);
     } else {
@@ -113,23 +174,30 @@ final class JoinAttempt {
   }
 
   private void foundIfDue(FoundingQuorum quorum) {
-    boolean isDue = quorum.isDue(node.world.now());
-    if (isDue && wantsId) {
+    if (membership.isMember() || ownName.problem().isPresent()) {
+      return;
+    }
+    if (wantsId && quorum.isCandidate()) {
       onIdReply(Optional.of(node.self.id()), "");
-    } else if (isDue && !membership.isMember()) {
+    } else if (!wantsId && quorum.campaign()) {
       membership.founded(quorum.newRingId());
     }
   }
 
   /** Handles a message while the node sends join requests. */
   void received(Peer from, RingMessage message) {
-    if (message instanceof RingMessage.JoinRequest request && founding.isPresent()) {
-      node.traffic.send(
-          request.joiner(), new RingMessage.AwaitingQuorum(founding.get().expected()));
-    } else if (message instanceof RingMessage.AwaitingQuorum other) {
-      founding.ifPresent(quorum -> quorum.heard(from, node.world.now()));
-      search.answered(
-          from.endpoint(), "waiting for %d nodes to start a ring".formatted(other.expected()));
+    if (message instanceof RingMessage.IdReply || message instanceof RingMessage.JoinReply) {
+      membership.sawMember(from.endpoint());
+      founding.ifPresent(quorum -> quorum.sawMember(from.endpoint()));
+    }
+    if (message instanceof RingMessage.JoinRequest request) {
+      founding.ifPresent(quorum -> quorum.onJoinRequest(request.joiner()));
+    } else if (message instanceof RingMessage.AwaitingQuorum report) {
+      onWaiting(from, report);
+    } else if (message instanceof RingMessage.VoteRequest request) {
+      founding.ifPresent(quorum -> quorum.onVoteRequest(from, request.ballot()));
+    } else if (message instanceof RingMessage.Vote vote) {
+      founding.ifPresent(quorum -> quorum.onVote(from, vote.ballot()));
       founding.ifPresent(this::foundIfDue);
     } else if (message instanceof RingMessage.IdReply reply && wantsId) {
       onIdReply(reply.id(), reply.reason());
@@ -144,6 +212,16 @@ final class JoinAttempt {
     }
   }
 
+  private void onWaiting(Peer from, RingMessage.AwaitingQuorum report) {
+    String reason = "waiting for %d nodes to start a ring".formatted(report.expected());
+    founding.ifPresent(quorum -> quorum.onWaiting(from, report));
+    report.own().forEach(address -> search.note(address, reason));
+    search.answered(from.endpoint(), reason);
+    if (membership.seeking().isPresent()) {
+      founding.ifPresent(this::foundIfDue);
+    }
+  }
+
   private void onIdReply(Optional<Id> id, String reason) {
     if (id.isEmpty()) {
       node.world.report(Event.of("id-not-assigned").with("reason", reason));
@@ -155,6 +233,7 @@ final class JoinAttempt {
     if (refused.permanent() && isOneNodeEnough()) {
       refuse(refused.reason());
     } else {
+      founding.ifPresent(quorum -> quorum.refusedBy(from.endpoint()));
       search.answered(from.endpoint(), refused.reason());
     }
   }
@@ -162,7 +241,7 @@ final class JoinAttempt {
   /** Asks a member for the way in. In a public ring, any node could capture a founder so. */
   private void probedBy(Peer member) {
     if (founding.isEmpty() || isOneNodeEnough()) {
-      founding.ifPresent(quorum -> quorum.probedBy(member.endpoint()));
+      founding.ifPresent(quorum -> quorum.sawMember(member.endpoint()));
       search.ask(member);
     }
   }
@@ -172,41 +251,56 @@ final class JoinAttempt {
     return !node.leaves().isLimited();
   }
 
-  /** Drops a contact point that is an alias of this node. A new node gives up if none is left. */
+  /** Handles an alias of this node. A new node gives up if it can have no other seed. */
   void contactIsSelf(Endpoint endpoint) {
-    search.isSelf(endpoint);
-    if (search.contactPoints().isEmpty() && membership.ringId().isEmpty() && founding.isEmpty()) {
-      membership.giveUp(membership.contacts().onlyItself());
+    if (node.contacts.isOnlySeed() && membership.ringId().isEmpty() && founding.isEmpty()) {
+      membership.giveUp(node.contacts.onlyItself());
     } else {
       search.refused(endpoint, "that is this node");
     }
   }
 
-  /** Gives up joining if no responding contact point can reach this node. */
+  /**
+   * Gives up joining if no responding contact point can reach this node. A name may be late or
+   * stale, so a node that advertises one tries until its time is over.
+   */
   void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    founding.ifPresent(quorum -> quorum.refusedBy(endpoint));
     search.cannotReach(endpoint, certain, reason);
-    if (search.isCutOff()) {
-      refuse(
-          "the nodes that responded cannot connect back to this node; correct the address"
-              + " that it advertises: "
-              + search.reasons());
+    if (search.isCutOff() && !ownName.isName()) {
+      refuseCutOff();
     }
+  }
+
+  private void refuseCutOff() {
+    refuse(
+        "the nodes that responded cannot connect back to this node; correct the address"
+            + " that it advertises: "
+            + search.reasons());
   }
 
   /**
    * Handles a permanent refusal; returns whether it ended the join. A seed's refusal does, except
-   * that a node that rejoins, or joins a public ring, continues while other seeds remain. If the
-   * seeds are in another ring, its own may live on in its remembered peers.
+   * that a node continues while other seeds remain if it rejoins, joins a public ring, or has the
+   * address from a name. If the seeds are in another ring, its own may live on in its remembered
+   * peers.
    */
   boolean contactRefused(Endpoint endpoint, boolean isOtherRing, String reason) {
-    ContactPoints contacts = membership.contacts();
+    ContactPoints contacts = node.contacts;
     boolean rejoins = membership.ringId().isPresent();
     List<Endpoint> deciding = isOtherRing && rejoins ? contacts.all() : contacts.otherSeeds();
-    if (contacts.seeds().isEmpty() || !deciding.contains(endpoint)) {
+    if (contacts.seeds.configured().isEmpty() || !deciding.contains(endpoint)) {
       return false;
     }
+    founding.ifPresent(quorum -> quorum.refusedBy(endpoint));
     refusing.add(endpoint);
-    boolean ends = (!rejoins && isOneNodeEnough()) || refusing.containsAll(deciding);
+    refusing.retainAll(deciding);
+    // A stale address of a name may belong to a stranger, and its next answer may be better.
+    boolean isFixed = contacts.seeds.namesOf(endpoint).isEmpty();
+    boolean ends =
+        (!rejoins && isOneNodeEnough() && isFixed)
+            || (refusing.containsAll(deciding)
+                && (!isOtherRing || contacts.seeds.names().isEmpty()));
     if (ends) {
       refuse("cannot join through the seed " + endpoint + ": " + reason);
     }

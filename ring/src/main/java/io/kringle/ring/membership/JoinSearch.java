@@ -10,17 +10,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Sends join requests to seed nodes and remembered peers until it is stopped. It tries these
- * contact points a few at a time, in rounds with back-off.
+ * contact points a few at a time, in rounds with back-off. Each round looks the seed names up
+ * again, and tries new addresses as soon as they are known.
  *
  * <p>Invariants: while running, exactly one timer is set; {@code waiting} holds the contact points
- * that this round has not tried yet.
+ * that this round has not tried yet, and {@code round} all that it has taken up.
  */
 final class JoinSearch {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
@@ -33,7 +36,8 @@ final class JoinSearch {
   private final World world;
   private final RingMessage request;
   private final Strategy strategy;
-  private final List<Endpoint> contactPoints;
+  private final Seeds seeds;
+  private final Supplier<List<Endpoint>> contactPoints;
 
   /** The latest failure reason of each contact point. */
   private final Map<Endpoint, String> reasons = new LinkedHashMap<>();
@@ -42,9 +46,11 @@ final class JoinSearch {
   private final Map<Endpoint, CutOff> cutOff = new LinkedHashMap<>();
 
   private final Deque<Endpoint> waiting = new ArrayDeque<>();
+  private final Set<Endpoint> round = new LinkedHashSet<>();
   private Timer timer = Timer.NONE;
   private int rounds;
   private int outstanding;
+  private boolean isRunning;
   private boolean isReached;
   private Optional<Runnable> insteadOfRetry = Optional.empty();
 
@@ -59,21 +65,50 @@ final class JoinSearch {
    */
   record Strategy(boolean shuffled, int concurrency, Duration timeout) {}
 
-  JoinSearch(World world, RingMessage request, Strategy strategy, List<Endpoint> contactPoints) {
+  JoinSearch(
+      World world,
+      RingMessage request,
+      Strategy strategy,
+      Seeds seeds,
+      Supplier<List<Endpoint>> contactPoints) {
     this.world = world;
     this.request = request;
     this.strategy = strategy;
-    this.contactPoints = new ArrayList<>(contactPoints);
+    this.seeds = seeds;
+    this.contactPoints = contactPoints;
   }
 
   void start() {
+    isRunning = true;
     rounds++;
-    List<Endpoint> order = new ArrayList<>(contactPoints);
+    // The failures at addresses that the seeds no longer have are of no interest.
+    contactPoints.get().forEach(round::remove);
+    round.forEach(reasons::remove);
+    round.forEach(cutOff::remove);
+    round.clear();
+    seeds.refresh(any -> true, this::lookedUp);
+    takeUpNewContactPoints();
+    ask();
+  }
+
+  private void takeUpNewContactPoints() {
+    List<Endpoint> order = new ArrayList<>(contactPoints.get());
+    order.removeIf(round::contains);
     if (strategy.shuffled()) {
       shuffle(order);
     }
+    round.addAll(order);
     waiting.addAll(order);
-    ask();
+  }
+
+  private void lookedUp() {
+    if (isRunning) {
+      takeUpNewContactPoints();
+      boolean isOver = insteadOfRetry.isPresent() && !seeds.isLookingUp();
+      if (outstanding == 0 && (!waiting.isEmpty() || isOver)) {
+        next();
+      }
+    }
   }
 
   /** Fisher-Yates, with the node's own random generator. */
@@ -126,14 +161,18 @@ final class JoinSearch {
     refused(contactPoint, reason);
   }
 
+  /** Whether nodes have responded, but none of them could reach this node. */
+  boolean isUnreached() {
+    return !isReached && !cutOff.isEmpty();
+  }
+
   /**
    * Whether all contact points were tried, and none that responded can reach this node. A failure
    * that may be transient, such as an unknown host name, must persist for some time.
    */
   boolean isCutOff() {
     long now = world.now();
-    return !isReached
-        && !cutOff.isEmpty()
+    return isUnreached()
         && (rounds > 1 || outstanding == 0 && waiting.isEmpty())
         && cutOff.values().stream()
             .allMatch(each -> each.certain() || now - each.since() > MIN_CUT_OFF_TIME.toNanos());
@@ -143,10 +182,7 @@ final class JoinSearch {
    * Records a temporary failure. When all outstanding requests have failed, sends the next ones.
    */
   void refused(Endpoint contactPoint, String reason) {
-    if (contactPoints.contains(contactPoint)
-        || reasons.size() < contactPoints.size() + MAX_OTHERS) {
-      reasons.put(contactPoint, reason);
-    }
+    note(contactPoint, reason);
     if (outstanding > 0) {
       outstanding--;
       if (outstanding == 0) {
@@ -155,10 +191,13 @@ final class JoinSearch {
     }
   }
 
-  /** Drops a contact point that is an alias of this node. */
-  void isSelf(Endpoint contactPoint) {
-    contactPoints.remove(contactPoint);
-    waiting.remove(contactPoint);
+  /** Records the state of a contact point, for {@link #reasons}. */
+  void note(Endpoint contactPoint, String reason) {
+    if (round.contains(contactPoint)
+        || reasons.containsKey(contactPoint)
+        || reasons.size() < round.size() + MAX_OTHERS) {
+      reasons.put(contactPoint, reason);
+    }
   }
 
   /** Sends a request out of turn to a member that has probed this node. */
@@ -168,21 +207,31 @@ final class JoinSearch {
 
   /** Stops sending, and ignores outstanding requests. {@link #start} may be called again. */
   void stop() {
+    isRunning = false;
     timer.cancel();
     waiting.clear();
     outstanding = 0;
   }
 
+  /** Describes the seed names without addresses, and the latest outcome at each contact point. */
   String reasons() {
     Map<Endpoint, String> all = new LinkedHashMap<>();
-    contactPoints.forEach(contactPoint -> all.put(contactPoint, "no response"));
+    for (Endpoint contactPoint : contactPoints.get()) {
+      // A node that advertises the seed name responds under that name.
+      if (seeds.namesOf(contactPoint).stream().noneMatch(reasons::containsKey)) {
+        all.put(contactPoint, "no response");
+      }
+    }
     all.putAll(reasons);
-    return all.entrySet().stream()
-        .map(each -> each.getKey() + ": " + each.getValue())
-        .collect(Collectors.joining("; "));
+    List<String> lines = new ArrayList<>(seeds.problems());
+    all.forEach((contactPoint, reason) -> lines.add(label(contactPoint) + ": " + reason));
+    return String.join("; ", lines);
   }
 
-  List<Endpoint> contactPoints() {
-    return List.copyOf(contactPoints);
+  private String label(Endpoint address) {
+    return seeds.namesOf(address).stream()
+        .findFirst()
+        .map(name -> name + " at " + address)
+        .orElseGet(address::toString);
   }
 }

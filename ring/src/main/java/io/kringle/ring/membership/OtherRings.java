@@ -15,7 +15,7 @@ import java.util.Optional;
  * A seed is dropped when it appears in this ring, or after an hour without news. Also tracks the
  * claims of other rings to this node's address.
  *
- * <p>Invariant: at most one entry per seed.
+ * <p>Invariant: at most one entry per address of a seed.
  */
 final class OtherRings implements RingListener {
   private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -24,17 +24,20 @@ final class OtherRings implements RingListener {
   private static final Duration CLAIM_LASTS = Duration.ofMinutes(2);
 
   private final World world;
+  private final Seeds seeds;
   private final Map<Endpoint, Seen> seen = new LinkedHashMap<>();
 
   private Optional<Seen> claim = Optional.empty();
 
   private record Seen(String reason, long at) {}
 
-  OtherRings(World world) {
+  OtherRings(World world, Seeds seeds) {
+    this.seeds = seeds;
     this.world = world;
   }
 
   void saw(Endpoint seed, String reason) {
+    seen.keySet().removeIf(address -> !seeds.contains(address));
     seen.put(seed, new Seen(reason, world.now()));
   }
 
@@ -57,6 +60,7 @@ final class OtherRings implements RingListener {
   List<String> lines() {
     seen.values().removeIf(other -> world.now() - other.at() > REMEMBERED.toNanos());
     return seen.entrySet().stream()
+        .filter(other -> seeds.contains(other.getKey()))
         .map(
             other ->
                 "the seed " + other.getKey() + " refuses this node: " + other.getValue().reason())

@@ -37,12 +37,14 @@ final class PartitionSearch {
   /** Losing one leaf in this many within {@link #LOSS_WINDOW} is more than normal churn. */
   private static final int ONE_IN = 4;
 
+  /** The maximum number of a name's new addresses that are asked out of turn. */
+  private static final int MAX_NEW_ADDRESSES = 3;
+
   private static final Duration LOSS_WINDOW = Duration.ofSeconds(30);
 
   private final RingContext node;
   private final RingMessage.JoinRequest request;
   private final Set<Endpoint> asked = new LinkedHashSet<>();
-  private List<Endpoint> seeds = List.of();
   private Duration interval;
 
   /** The endpoint of the last request, until its outcome is known. */
@@ -63,8 +65,7 @@ final class PartitionSearch {
   }
 
   /** Starts searching: soon if the node has no leaves, otherwise at the longest interval. */
-  void start(List<Endpoint> seedsToTry) {
-    seeds = List.copyOf(seedsToTry);
+  void start() {
     running = true;
     interval = node.leaves().peers().isEmpty() ? node.config.partitionHealing() : maxInterval();
     schedule();
@@ -126,8 +127,29 @@ final class PartitionSearch {
 
   private void search() {
     schedule();
+    asked.retainAll(node.contacts.all());
+    List<Endpoint> before = node.contacts.seeds.addresses();
+    node.contacts.seeds.refresh(name -> !isLeafAt(name), () -> askNewAddresses(before));
     elsewhereIsNext = !elsewhereIsNext;
     next(elsewhereIsNext).or(() -> next(!elsewhereIsNext)).ifPresent(this::ask);
+  }
+
+  /** After all nodes have changed their addresses, only the seed names lead to the others. */
+  private void askNewAddresses(List<Endpoint> before) {
+    if (running && node.leaves().isWholeRing()) {
+      seeds().stream()
+          .filter(address -> !before.contains(address) && !isLeafAt(address))
+          .limit(MAX_NEW_ADDRESSES)
+          .forEach(this::ask);
+    }
+  }
+
+  private List<Endpoint> seeds() {
+    return node.contacts.others(node.contacts.seeds.addresses(this::isLeafAt).stream());
+  }
+
+  private boolean isLeafAt(Endpoint endpoint) {
+    return node.leaves().peers().stream().anyMatch(leaf -> leaf.endpoint().equals(endpoint));
   }
 
   private void ask(Endpoint contactPoint) {
@@ -138,7 +160,7 @@ final class PartitionSearch {
 
   /** Returns the next endpoint that recently failed ({@code elsewhere}), or that did not. */
   private Optional<Endpoint> next(boolean elsewhere) {
-    Set<Endpoint> contactPoints = elsewhere ? new LinkedHashSet<>(seeds) : new LinkedHashSet<>();
+    Set<Endpoint> contactPoints = new LinkedHashSet<>(elsewhere ? seeds() : List.of());
     for (RememberedPeers.Remembered known : node.remembered.snapshot()) {
       if (elsewhere == known.failures() > 0) {
         contactPoints.add(known.peer().endpoint());
@@ -146,7 +168,7 @@ final class PartitionSearch {
         contactPoints.remove(known.peer().endpoint());
       }
     }
-    contactPoints.remove(request.joiner().endpoint());
+    contactPoints.removeIf(node.contacts::isSelf);
     node.leaves().peers().forEach(leaf -> contactPoints.remove(leaf.endpoint()));
     if (asked.containsAll(contactPoints)) {
       asked.removeAll(contactPoints);

@@ -53,7 +53,7 @@ public final class Ring implements Membership {
     reporter = new LeafReporter(world);
     membership = new RingMembership(node, maintenance, joinHandler, reporter);
     updater = new LeafUpdater(node, maintenance, joinHandler, membership, reporter);
-    otherRings = new OtherRings(world);
+    otherRings = new OtherRings(world, node.contacts.seeds);
     node.leafSet.listen(otherRings);
   }
 
@@ -92,8 +92,9 @@ public final class Ring implements Membership {
    * it. That takes at least 1.5 s, in which the members of an existing ring can call.
    *
    * @param newRingId the ring id if this node creates the ring
-   * @param seeds this node creates a ring only if its own address is among them
-   * @param expected the number of seeds that must be up, including this node; more than half
+   * @param seeds this node creates a ring only if one of them stands for its own address
+   * @param expected the number of nodes that must be up, including this one. Fewer than twice as
+   *     many nodes never create two rings
    * @param done as for {@link #join}
    */
   public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
@@ -202,6 +203,7 @@ public final class Ring implements Membership {
 
   @Override
   public void contactIsSelf(Endpoint endpoint) {
+    node.contacts.addAlias(endpoint);
     membership.seeking().ifPresent(attempt -> attempt.contactIsSelf(endpoint));
     searchFailed(endpoint);
   }
@@ -247,7 +249,7 @@ public final class Ring implements Membership {
     }
     maintenance.seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
-    if (membership.contacts().seeds().contains(endpoint)) {
+    if (node.contacts.seeds.contains(endpoint)) {
       otherRings.saw(endpoint, reason);
       if (isActive()) {
         node.leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
@@ -341,7 +343,7 @@ public final class Ring implements Membership {
 
   @Override
   public List<Endpoint> contactPoints() {
-    return membership.contacts().all();
+    return node.contacts.all();
   }
 
   @Override

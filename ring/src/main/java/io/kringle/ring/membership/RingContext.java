@@ -11,6 +11,7 @@ final class RingContext {
   final RingConfig config;
   final Peer self;
   final RememberedPeers remembered;
+  final ContactPoints contacts;
   final LeafTraffic traffic;
   final FailedPeers failedPeers = new FailedPeers(RingConfig.REMEMBER_DEAD);
   final LiveLeafSet leafSet;
@@ -27,6 +28,8 @@ final class RingContext {
     this.config = config;
     this.self = alone.self();
     this.remembered = remembered;
+    this.contacts =
+        new ContactPoints(self.endpoint(), new Seeds(world, self.endpoint()), remembered);
     this.traffic = new LeafTraffic(world);
     this.leafSet = new LiveLeafSet(world, config, alone);
     this.probes = new Probes(world, config, traffic, probe, verdict);

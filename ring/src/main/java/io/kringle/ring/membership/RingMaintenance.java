@@ -2,7 +2,6 @@ package io.kringle.ring.membership;
 
 import io.kringle.common.Periodic;
 import io.kringle.common.Timer;
-import io.kringle.ring.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +30,12 @@ final class RingMaintenance {
     node.leafSet.listen(seedWatch);
   }
 
-  void start(List<Endpoint> seeds, List<Endpoint> contactPoints) {
+  void start() {
     timers.add(detector.start());
     timers.add(Periodic.every(node.world, () -> HOUR, node.remembered::anHourPassed));
     gapSearch.start();
-    partitionSearch.start(contactPoints);
-    seedWatch.start(seeds);
+    partitionSearch.start();
+    seedWatch.start(node.contacts.seeds.configured());
     returnAnnouncer.start();
   }
 

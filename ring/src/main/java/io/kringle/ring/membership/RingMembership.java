@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The state machine for joining and leaving a ring: the consistent join of MSPastry (Castro, Costa,
@@ -64,9 +65,16 @@ final class RingMembership {
   private final RingMaintenance maintenance;
   private final JoinHandler joinHandler;
   private final LeafReporter reporter;
+  private final ContactPoints contacts;
+
+  /** Outlasts an attempt, because a vote binds the node for as long as it runs. */
+  private final FoundingVotes votes = new FoundingVotes();
+
+  /** A member that has replied to an earlier attempt. Its ring exists, so none is created. */
+  private Optional<Endpoint> member = Optional.empty();
+
   private State state = State.OUTSIDE;
   private Optional<Id> ringId = Optional.empty();
-  private ContactPoints contacts;
   private Optional<JoinAttempt> joining = Optional.empty();
   private Consumer<Result<Id>> done = result -> {};
 
@@ -82,7 +90,7 @@ final class RingMembership {
     this.maintenance = maintenance;
     this.joinHandler = joinHandler;
     this.reporter = reporter;
-    contacts = new ContactPoints(node.self.endpoint(), List.of(), node.remembered);
+    contacts = node.contacts;
   }
 
   void create(Id newRingId, List<Endpoint> seeds) {
@@ -92,10 +100,10 @@ final class RingMembership {
 
   void join(List<Endpoint> seeds, Optional<IdRequest> idRequest, Consumer<Result<Id>> done) {
     begin(seeds);
-    if (contacts.otherSeeds().isEmpty()) {
+    if (contacts.isOnlySeed()) {
       done.accept(Result.failed(contacts.onlyItself()));
     } else {
-      seek(NEWCOMER, contacts.otherSeeds(), idRequest, done).limitTime();
+      seek(NEWCOMER, contacts::otherSeeds, idRequest, Optional.empty(), done).limitTime();
     }
   }
 
@@ -106,8 +114,9 @@ final class RingMembership {
       Optional<IdRequest> idRequest,
       Consumer<Result<Id>> done) {
     begin(seeds);
-    FoundingQuorum quorum = new FoundingQuorum(node.self, seeds, expected, newRingId);
-    seek(EXPECTING, contacts.otherSeeds(), idRequest, done).await(quorum);
+    FoundingQuorum quorum = new FoundingQuorum(node, votes, expected, newRingId);
+    member.ifPresent(quorum::sawMember);
+    seek(EXPECTING, quorum::contactPoints, idRequest, Optional.of(quorum), done).awaitQuorum();
   }
 
   void requestId(List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
@@ -122,40 +131,43 @@ final class RingMembership {
 
   void requestIdOnce(List<Endpoint> seeds, Consumer<Result<Id>> done) {
     begin(seeds);
-    List<Endpoint> some = contacts.otherSeeds().stream().limit(ONCE.concurrency()).toList();
-    JoinAttempt attempt = seek(ONCE, some, Optional.of(new IdRequest(node.config.zone(), 0)), done);
+    Supplier<List<Endpoint>> some =
+        () -> contacts.otherSeeds().stream().limit(ONCE.concurrency()).toList();
+    Optional<IdRequest> request = Optional.of(new IdRequest(node.config.zone(), 0));
+    JoinAttempt attempt = seek(ONCE, some, request, Optional.empty(), done);
     attempt.search.withoutRetry(attempt::timedOut);
   }
 
   void resume(Id knownRingId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
     begin(seeds);
     ringId = Optional.of(knownRingId);
-    seek(RETURNING, contacts.all(), Optional.empty(), done)
-        .after(node.config.resumeAlone(), this::serveAlone);
+    seek(RETURNING, contacts::all, Optional.empty(), Optional.empty(), done)
+        .serveAloneAfter(node.config.resumeAlone(), this::serveAlone);
   }
 
   private void begin(List<Endpoint> seeds) {
     if (state != State.OUTSIDE) {
       throw new IllegalStateException(node.self + " is " + state + " and cannot join a ring");
     }
-    contacts = contacts.withSeeds(seeds);
+    contacts.seeds.set(seeds);
   }
 
   private JoinAttempt seek(
       JoinSearch.Strategy strategy,
-      List<Endpoint> contactPoints,
+      Supplier<List<Endpoint>> contactPoints,
       Optional<IdRequest> idRequest,
+      Optional<FoundingQuorum> quorum,
       Consumer<Result<Id>> whenDone) {
     state = State.SEEKING;
     done = whenDone;
-    JoinAttempt attempt = new JoinAttempt(node, this, strategy, contactPoints, idRequest);
+    JoinAttempt attempt = new JoinAttempt(node, this, strategy, contactPoints, idRequest, quorum);
     joining = Optional.of(attempt);
     attempt.start();
     return attempt;
   }
 
-  ContactPoints contacts() {
-    return contacts;
+  void sawMember(Endpoint existing) {
+    member = Optional.of(existing);
   }
 
   /** Returns the attempt to join, while it sends join requests. */
@@ -166,7 +178,7 @@ final class RingMembership {
   /** Creates a ring with only this node. */
   void founded(Id newRingId) {
     ringId = Optional.of(newRingId);
-    activate(contacts.otherSeeds());
+    activate();
   }
 
   /** Ends a request for an id. */
@@ -190,7 +202,7 @@ final class RingMembership {
 
   private void serveAlone() {
     mayBeAlone = true;
-    seeking().ifPresent(attempt -> activate(attempt.search.contactPoints()));
+    seeking().ifPresent(attempt -> activate());
   }
 
   /** Activates a joining node if no probe is outstanding. Call after any probe may have ended. */
@@ -198,7 +210,7 @@ final class RingMembership {
     if (state == State.ANNOUNCING && node.probes.isEmpty()) {
       JoinSearch search = joining.orElseThrow().search;
       if (!node.leaves().peers().isEmpty() || mayBeAlone) {
-        activate(search.contactPoints());
+        activate();
       } else {
         state = State.SEEKING;
         search.start();
@@ -206,10 +218,10 @@ final class RingMembership {
     }
   }
 
-  private void activate(List<Endpoint> contactPoints) {
+  private void activate() {
     endAttempt();
     state = State.ACTIVE;
-    maintenance.start(contacts.seeds(), contactPoints);
+    maintenance.start();
     node.leafSet.each(RingListener::joined);
     reporter.entered(ringId.orElseThrow(), node.leaves());
     finish(Result.ok(ringId.orElseThrow()));

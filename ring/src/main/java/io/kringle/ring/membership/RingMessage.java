@@ -1,6 +1,7 @@
 package io.kringle.ring.membership;
 
 import io.kringle.common.Ranges;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -82,12 +83,36 @@ public sealed interface RingMessage extends Message {
    * Replies to a join request: the sender is also waiting for enough nodes to create a ring.
    *
    * @param expected the number of nodes that it needs, including itself; at least 1
+   * @param ballot its open ballot, or else its next one; its earlier ballots have failed
+   * @param own the addresses of seeds that are the sender's; empty if it is not known to be a seed
+   * @param known the addresses of its seeds, and of the waiting seeds that have responded to it
    */
-  record AwaitingQuorum(int expected) implements RingMessage {
+  record AwaitingQuorum(int expected, Ballot ballot, List<Endpoint> own, List<Endpoint> known)
+      implements RingMessage {
     public AwaitingQuorum {
       Ranges.within("expected", expected, 1, Integer.MAX_VALUE);
+      own = Ranges.atMost("own", MAX_PEERS, own);
+      known = Ranges.atMost("known", MAX_PEERS, known);
     }
   }
+
+  /**
+   * One attempt of a node to get the votes for creating a ring.
+   *
+   * @param ring the id of that ring, which also tells the candidate from an earlier process
+   * @param number the number of the candidate's ballots that have failed
+   */
+  record Ballot(Id ring, int number) {
+    public Ballot {
+      Ranges.count("number", number);
+    }
+  }
+
+  /** Asks a waiting node for its vote. A node that declines does not reply. */
+  record VoteRequest(Ballot ballot) implements RingMessage {}
+
+  /** Promises to support no other ballot, unless the receiver reports that this one has failed. */
+  record Vote(Ballot ballot) implements RingMessage {}
 
   /**
    * Checks that the receiver is alive, and carries the sender's leaves.

@@ -23,7 +23,7 @@ final class RingReplacement {
   private static final int MAX_REMEMBERED = 16;
 
   private final World world;
-  private final List<Endpoint> seeds;
+  private final Seeds seeds;
   private final List<Endpoint> members;
   private final long begun;
 
@@ -37,8 +37,7 @@ final class RingReplacement {
 
   private boolean isSuspected;
 
-  RingReplacement(
-      World world, List<Endpoint> seeds, List<Peer> reported, RememberedPeers remembered) {
+  RingReplacement(World world, Seeds seeds, List<Peer> reported, RememberedPeers remembered) {
     this.world = world;
     this.seeds = seeds;
     members =
@@ -75,8 +74,9 @@ final class RingReplacement {
   void foreign(Endpoint address) {
     foreign.add(address);
     boolean isLong = world.now() - begun >= LONG_OUTAGE.toNanos();
+    List<Endpoint> all = seeds.addresses();
     boolean isEvidence =
-        notForeign.contains(address) || (isLong && !seeds.isEmpty() && foreign.containsAll(seeds));
+        notForeign.contains(address) || (isLong && !all.isEmpty() && foreign.containsAll(all));
     if (isEvidence && !isSuspected) {
       isSuspected = true;
       members.stream()

@@ -30,7 +30,10 @@ public final class RingWireNumbers {
         .add(20, RingMessage.LeavesRequest.class)
         .add(21, RingMessage.LeavesReply.class)
         .add(22, RingMessage.IdRequest.class)
-        .add(23, RingMessage.IdReply.class);
+        .add(23, RingMessage.IdReply.class)
+        .add(30, RingMessage.Ballot.class)
+        .add(31, RingMessage.VoteRequest.class)
+        .add(32, RingMessage.Vote.class);
     schema.allowFromClients(RingMessage.LeavesRequest.class);
     // The receiver only probes the peer, and only if it is a leaf.
     schema.allowFromClientsIf(

@@ -9,7 +9,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Peer;
 import io.kringle.ring.membership.RingMessage.AwaitingQuorum;
+import io.kringle.ring.membership.RingMessage.Ballot;
 import io.kringle.ring.membership.RingMessage.JoinRequest;
+import io.kringle.ring.membership.RingMessage.Vote;
+import io.kringle.ring.membership.RingMessage.VoteRequest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,12 +27,61 @@ class RingFoundingTest extends OneNode {
     world.pass(FoundingQuorum.WAIT_FOR_MEMBERS);
   }
 
+  /** Plays a seed that waits, after which all seeds grant the votes that they are asked for. */
+  private void waits(Peer seed, int expected) {
+    ring.received(seed, report(seed, expected, new Ballot(seed.id(), 0)));
+    for (Peer voter : List.of(LOWER, NEAR, FAR)) {
+      world
+          .take(voter, VoteRequest.class)
+          .forEach(request -> ring.received(voter, new Vote(request.ballot())));
+    }
+  }
+
+  private static AwaitingQuorum report(Peer seed, int expected, Ballot ballot) {
+    return new AwaitingQuorum(expected, ballot, List.of(seed.endpoint()), List.of());
+  }
+
+  @Test
+  void aCandidateFoundsNoRingWithoutTheVoteOfEachWaitingSeed() {
+    found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
+    ring.received(NEAR, report(NEAR, 3, new Ballot(NEAR.id(), 0)));
+    ring.received(FAR, report(FAR, 3, new Ballot(FAR.id(), 0)));
+    ring.received(NEAR, new Vote(new Ballot(RING_ID, 0)));
+    world.pass(Duration.ofSeconds(4));
+    ring.received(FAR, new Vote(new Ballot(RING_ID, 0)));
+
+    assertThat(ring.isActive()).as("the first ballot has failed").isFalse();
+    ring.received(FAR, new Vote(new Ballot(RING_ID, 1)));
+    ring.received(NEAR, new Vote(new Ballot(RING_ID, 1)));
+    assertThat(ring.isActive()).isTrue();
+  }
+
+  @Test
+  void aVoteBindsUntilItsCandidateReportsThatTheBallotHasFailed() {
+    Peer lowest = Ids.peer(Ids.id(1));
+    Ballot first = new Ballot(LOWER.id(), 0);
+    Ballot second = new Ballot(lowest.id(), 0);
+    found(2, SELF.endpoint(), LOWER.endpoint(), lowest.endpoint());
+    ring.received(LOWER, report(LOWER, 2, first));
+    ring.received(LOWER, new VoteRequest(first));
+    assertThat(world.take(LOWER, Vote.class)).containsExactly(new Vote(first));
+
+    world.pass(WaitingNodes.MAX_AGE.multipliedBy(2));
+    ring.received(lowest, report(lowest, 2, second));
+    ring.received(lowest, new VoteRequest(second));
+    assertThat(world.take(lowest, Vote.class)).isEmpty();
+
+    ring.received(LOWER, report(LOWER, 2, new Ballot(LOWER.id(), 1)));
+    ring.received(lowest, new VoteRequest(second));
+    assertThat(world.take(lowest, Vote.class)).containsExactly(new Vote(second));
+  }
+
   @Test
   void lowestIdFoundsRingOnceQuorumIsWaiting() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint(), SILENT);
-    ring.received(NEAR, new AwaitingQuorum(3));
+    waits(NEAR, 3);
     assertThat(ring.isActive()).isFalse();
-    ring.received(FAR, new AwaitingQuorum(3));
+    waits(FAR, 3);
     assertThat(ring.isActive()).isTrue();
     assertThat(outcomes).containsExactly(Result.ok(RING_ID));
   }
@@ -37,32 +89,32 @@ class RingFoundingTest extends OneNode {
   @Test
   void nodeWithHigherIdDoesNotFoundRing() {
     found(2, SELF.endpoint(), LOWER.endpoint(), FAR.endpoint());
-    ring.received(LOWER, new AwaitingQuorum(2));
-    ring.received(FAR, new AwaitingQuorum(2));
+    waits(LOWER, 2);
+    waits(FAR, 2);
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void nonSeedNodeDoesNotFoundRing() {
     found(2, NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new AwaitingQuorum(2));
-    ring.received(FAR, new AwaitingQuorum(2));
+    waits(NEAR, 2);
+    waits(FAR, 2);
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void nonSeedPeerDoesNotCountTowardsQuorum() {
     found(2, SELF.endpoint(), SILENT);
-    ring.received(FAR, new AwaitingQuorum(2));
+    ring.received(FAR, new AwaitingQuorum(2, new Ballot(FAR.id(), 0), List.of(), List.of()));
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void expiredResponseDoesNotCountTowardsQuorum() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new AwaitingQuorum(3));
-    world.pass(FoundingQuorum.MAX_AGE.plusMillis(1));
-    ring.received(FAR, new AwaitingQuorum(3));
+    waits(NEAR, 3);
+    world.pass(WaitingNodes.MAX_AGE.plusMillis(1));
+    waits(FAR, 3);
     assertThat(ring.isActive()).isFalse();
   }
 
@@ -87,13 +139,19 @@ class RingFoundingTest extends OneNode {
   void waitingFounderAnswersJoinRequestWithAwaitingQuorum() {
     found(2, SELF.endpoint(), FAR.endpoint());
     ring.received(FAR, request(FAR));
-    assertThat(world.take(FAR, AwaitingQuorum.class)).containsExactly(new AwaitingQuorum(2));
+    assertThat(world.take(FAR, AwaitingQuorum.class))
+        .containsExactly(
+            new AwaitingQuorum(
+                2,
+                new Ballot(RING_ID, 0),
+                List.of(SELF.endpoint()),
+                List.of(SELF.endpoint(), FAR.endpoint())));
   }
 
   @Test
   void logsPendingJoinUntilQuorumIsReached() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new AwaitingQuorum(3));
+    waits(NEAR, 3);
     world.pass(JoinAttempt.LOG_INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
@@ -104,31 +162,31 @@ class RingFoundingTest extends OneNode {
                     .anyMatch(
                         field -> field.value().contains("no response from [" + FAR.endpoint())));
 
-    ring.received(NEAR, new AwaitingQuorum(3));
-    ring.received(FAR, new AwaitingQuorum(3));
+    waits(NEAR, 3);
+    waits(FAR, 3);
     assertThat(ring.isActive()).isTrue();
     world.pass(JoinAttempt.LOG_INTERVAL.multipliedBy(3));
     assertThat(world.reported("join-pending")).hasSize(1);
   }
 
   @Test
-  void logsNodesWhoseAddressesDifferFromSeedList() {
+  void logsThatTheNodeIsNotAmongItsSeeds() {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
-    ring.received(FAR, new AwaitingQuorum(3));
+    waits(FAR, 3);
     world.pass(JoinAttempt.LOG_INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
         .asString()
-        .contains("under these addresses: [" + FAR.endpoint() + ", " + SELF.endpoint() + "]");
+        .contains(SELF.endpoint() + ", is not among the seeds");
   }
 
   @Test
   void eachSeedIsAskedInEachRound() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    world.pass(FoundingQuorum.MAX_AGE);
+    world.pass(WaitingNodes.MAX_AGE);
     assertThat(world.take(NEAR, JoinRequest.class)).isNotEmpty();
     assertThat(world.take(FAR, JoinRequest.class)).isNotEmpty();
-    world.pass(FoundingQuorum.MAX_AGE);
+    world.pass(WaitingNodes.MAX_AGE);
     assertThat(world.take(NEAR, JoinRequest.class)).isNotEmpty();
     assertThat(world.take(FAR, JoinRequest.class)).isNotEmpty();
   }
@@ -137,7 +195,7 @@ class RingFoundingTest extends OneNode {
   void timeoutErrorNamesUnresponsiveSeeds() {
     found(3, SELF.endpoint(), NEAR.endpoint(), SILENT);
     world.pass(RingConfig.DEFAULT.joinTimeout().minus(Duration.ofSeconds(1)));
-    ring.received(NEAR, new AwaitingQuorum(3));
+    waits(NEAR, 3);
     world.pass(Duration.ofSeconds(2));
     assertThat(outcomes).hasSize(1);
     assertThat(((Result.Failed<Id>) outcomes.get(0)).failure().message())

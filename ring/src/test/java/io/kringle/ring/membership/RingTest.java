@@ -183,7 +183,10 @@ class RingTest extends OneNode {
             request(FAR),
             new JoinReply(RING_ID, List.of(FAR), List.of()),
             new JoinRefused(false, "later"),
-            new RingMessage.AwaitingQuorum(3),
+            new RingMessage.VoteRequest(new RingMessage.Ballot(RING_ID, 0)),
+            new RingMessage.Vote(new RingMessage.Ballot(RING_ID, 0)),
+            new RingMessage.AwaitingQuorum(
+                3, new RingMessage.Ballot(RING_ID, 0), List.of(), List.of()),
             new RingMessage.IdReply(Optional.of(FAR.id()), ""),
             new Probe(true, List.of(FAR), ""),
             new ProbeReply(true, List.of(FAR), ""),

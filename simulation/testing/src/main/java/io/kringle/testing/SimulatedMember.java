@@ -15,7 +15,9 @@ final class SimulatedMember<S> {
   private static final int PORT = 7400;
 
   private final NodeConfig config;
-  private final Endpoint at;
+  private final int number;
+  private Endpoint at;
+  private int addresses;
   private final SimulatedDirectory directory;
   private final NodeLog log;
   private SimulatedInstance instance;
@@ -30,6 +32,7 @@ final class SimulatedMember<S> {
       List<Endpoint> seeds,
       Function<Kringle, S> application) {
     at = config.client() ? Endpoint.ofClient(directory.id()) : new Endpoint("node" + number, PORT);
+    this.number = number;
     this.config = config;
     this.directory = directory;
     log = new NodeLog(host.simulation()::now);
@@ -47,10 +50,26 @@ final class SimulatedMember<S> {
     service = instance.whenJoined(application);
   }
 
+  /** Gives a member that is down another address, as a pod gets when it is created again. */
+  void changeAddress() {
+    if (!isClient()) {
+      at = new Endpoint("node" + number + "-" + ++addresses, PORT);
+    }
+  }
+
   void end(String how, Consumer<Id> killing) {
     log.add("**", at, how);
     killing.accept(id());
     directory.crash();
+  }
+
+  NodeConfig config() {
+    return config;
+  }
+
+  /** Whether the next process will resume a ring. */
+  boolean remembersRing() {
+    return (isClient() || config.persistsRecords()) && directory.memory().ring().isPresent();
   }
 
   Id id() {

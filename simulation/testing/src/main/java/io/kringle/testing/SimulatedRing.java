@@ -5,7 +5,6 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
-import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -56,7 +55,6 @@ import java.util.stream.IntStream;
 public final class SimulatedRing<S> implements AutoCloseable {
   private static final Duration FORMING = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-  private static final int SEEDS = 3;
   private static final double MAX_DRIFT = 0.1;
 
   private final SimulatedHost host;
@@ -65,15 +63,17 @@ public final class SimulatedRing<S> implements AutoCloseable {
   private final Function<Kringle, S> application;
   private final SplittableRandom random;
   private final List<SimulatedMember<S>> members = new ArrayList<>();
+  private final SimulatedSeeds seeds;
 
   /** The offset of the wall clock from its default. */
   private Duration ahead = Duration.ZERO;
 
-  SimulatedRing(SimulatedHost host, Function<Kringle, S> application) {
+  SimulatedRing(SimulatedHost host, Function<Kringle, S> application, boolean hasSeedName) {
     this.host = host;
     this.application = application;
     simulation = host.simulation();
     lockstep = host.lockstep();
+    seeds = new SimulatedSeeds(members, simulation, hasSeedName);
     random = new SplittableRandom(~simulation.seed());
   }
 
@@ -153,10 +153,11 @@ public final class SimulatedRing<S> implements AutoCloseable {
    */
   public int add(Map<String, ?> settings) {
     NodeConfig config = host.config(settings);
-    List<Endpoint> seeds = seeds();
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
     simulation.setTimeOfDay(directory.id(), ahead);
-    members.add(new SimulatedMember<>(members.size(), config, directory, host, seeds, application));
+    members.add(
+        new SimulatedMember<>(
+            members.size(), config, directory, host, seeds.ofNew(config), application));
     return members.size() - 1;
   }
 
@@ -235,7 +236,8 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * @throws IllegalStateException if the node is running
    */
   public void restart(int node) {
-    down(node).restart(host, seeds(), application);
+    SimulatedMember<S> member = down(node);
+    member.restart(host, seeds.prepareRestart(member), application);
   }
 
   /**
@@ -417,14 +419,6 @@ public final class SimulatedRing<S> implements AutoCloseable {
   @Override
   public String toString() {
     return host.toString();
-  }
-
-  private List<Endpoint> seeds() {
-    return members.stream()
-        .filter(member -> member.isActive() && !member.isClient())
-        .limit(SEEDS)
-        .map(SimulatedMember::endpoint)
-        .toList();
   }
 
   private Collection<Id> ids(Collection<Integer> nodes) {

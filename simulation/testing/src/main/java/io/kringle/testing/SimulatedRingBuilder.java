@@ -24,6 +24,7 @@ public final class SimulatedRingBuilder<S> {
   private final Function<Kringle, S> service;
   private int nodes = 5;
   private long seed = 1;
+  private boolean hasSeedName;
   private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
   private Consumer<Kringle> beforeJoin = node -> {};
   private Lockstep.Options handlers = new Lockstep.Options(false, Duration.ofSeconds(5));
@@ -77,6 +78,15 @@ public final class SimulatedRingBuilder<S> {
     return set("data", "");
   }
 
+  /**
+   * Lets the nodes find each other through one seed name, as pods behind a headless Service do. Its
+   * answers are sometimes late, empty, partial or stale, and each restart changes a node's address.
+   */
+  public SimulatedRingBuilder<S> withSeedName() {
+    hasSeedName = true;
+    return this;
+  }
+
   /** Sets the codec of every node, as {@link io.kringle.KringleBuilder#codec} does. */
   public SimulatedRingBuilder<S> codec(KringleCodec codec) {
     payloadTypes = new PayloadTypes(Optional.of(codec));
@@ -91,6 +101,7 @@ public final class SimulatedRingBuilder<S> {
   public <T> SimulatedRingBuilder<T> service(Function<Kringle, T> application) {
     SimulatedRingBuilder<T> typed = new SimulatedRingBuilder<>(settings, application);
     typed.handlers = handlers;
+    typed.hasSeedName = hasSeedName;
     typed.payloadTypes = payloadTypes;
     return typed.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
   }
@@ -146,7 +157,9 @@ public final class SimulatedRingBuilder<S> {
   private SimulatedRing<S> start(Function<UnaryOperator<Message>, Simulation> simulator) {
     SimulatedRing<S> ring =
         new SimulatedRing<>(
-            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers), service);
+            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers),
+            service,
+            hasSeedName);
     ring.form(nodes);
     return ring;
   }

@@ -6,6 +6,7 @@ import io.kringle.ring.Event;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -64,6 +65,11 @@ public class ForwardingWorld implements World {
   @Override
   public long maxHeapBytes() {
     return world.maxHeapBytes();
+  }
+
+  @Override
+  public Resolver resolver() {
+    return world.resolver();
   }
 
   @Override

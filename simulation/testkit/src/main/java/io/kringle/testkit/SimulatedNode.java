@@ -8,6 +8,7 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -151,6 +152,11 @@ public final class SimulatedNode {
       sent++;
       simulation.transmit(SimulatedNode.this, to, message);
       return true;
+    }
+
+    @Override
+    public Resolver resolver() {
+      return simulation.dns().resolver(peer, this);
     }
 
     @Override

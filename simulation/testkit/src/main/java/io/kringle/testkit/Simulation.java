@@ -35,6 +35,7 @@ public final class Simulation {
 
   private final long seed;
   private final SimulatedNetwork network;
+  private final SimulatedDns dns;
   private final UnaryOperator<Message> wire;
   private final EventCalendar events = new EventCalendar();
   private final Map<Id, SimulatedNode> nodes = new LinkedHashMap<>();
@@ -72,6 +73,7 @@ public final class Simulation {
   private Simulation(long seed, Optional<Latencies> latencies, UnaryOperator<Message> wire) {
     this.seed = seed;
     this.wire = wire;
+    this.dns = new SimulatedDns(this, seed);
     this.network =
         new SimulatedNetwork(
             new SplittableRandom(seed),
@@ -166,6 +168,11 @@ public final class Simulation {
   /** Returns the network, to inject faults. */
   public SimulatedNetwork network() {
     return network;
+  }
+
+  /** Returns the name service, to publish names. */
+  public SimulatedDns dns() {
+    return dns;
   }
 
   public long seed() {

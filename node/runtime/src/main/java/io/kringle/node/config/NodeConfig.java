@@ -14,6 +14,7 @@ import io.kringle.ring.Id;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.storage.StorageProvider;
+import io.kringle.transport.dns.LocalAddresses;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.tcp.TransportConfig;
@@ -76,13 +77,7 @@ public record NodeConfig(
     seeds = List.copyOf(seeds);
     frontends = List.copyOf(frontends);
     Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
-    require(
-        expect == 0 || (expect <= seeds.size() && expect > seeds.size() / 2),
-        "expect",
-        "must be 0, or more than half of the "
-            + seeds.size()
-            + " seeds and not more than all of them",
-        expect);
+    requireSeeds(seeds, expect, mayStartRing && !client, advertise.orElse(listen));
     require(restarts >= 0, "restarts", "must be at least 0", restarts);
     require(maxCalls >= 1, "max-calls", "must be at least 1", maxCalls);
     requireTime("start-timeout", startTimeout);
@@ -97,8 +92,9 @@ public record NodeConfig(
     if (!client && advertise.isEmpty() && listen.isWildcard()) {
       throw new IllegalArgumentException(
           ("kringle.listen is the wildcard address %s, which other nodes cannot connect to: set"
-                  + " kringle.advertise (--advertise HOST:PORT)")
-              .formatted(listen));
+                  + " kringle.advertise (--advertise HOST:PORT). It has a default only with a fixed"
+                  + " port on a machine with one address; this one has %s")
+              .formatted(listen, LocalAddresses.external()));
     }
     require(
         !client || !security.mode().equals(Optional.of(PeerAuthenticator.Mode.PUBLIC)),
@@ -258,6 +254,33 @@ public record NodeConfig(
     SettingRules.require(holds, KnownSettings.ROOT + "." + key, rule, actual);
   }
 
+  private static void requireSeeds(
+      List<Endpoint> seeds, int expect, boolean mayStartRing, Endpoint self) {
+    boolean hasName = seeds.stream().anyMatch(seed -> seed.isName() && !seed.equals(self));
+    require(
+        expect == 0 || (expect > seeds.size() / 2 && (expect <= seeds.size() || hasName)),
+        "expect",
+        "must be 0, or more than half of the "
+            + seeds.size()
+            + " seeds and, unless one is a name for several nodes, not more than all of them",
+        expect);
+    require(
+        !mayStartRing || !hasName || expect > 0,
+        "may-start-ring",
+        "must be false if a seed is a host name: while the name is late, each node would start its"
+            + " own ring. Set kringle.expect instead",
+        mayStartRing);
+  }
+
+  /** Returns the address of a member that listens on all of them, if it has just one, as a pod. */
+  private static Optional<Endpoint> onlyAddress(Endpoint listen, boolean isClient) {
+    boolean isNeeded = listen.isWildcard() && listen.port() != 0 && !isClient;
+    List<String> hosts = isNeeded ? LocalAddresses.external() : List.of();
+    return hosts.size() == 1
+        ? Optional.of(new Endpoint(hosts.get(0), listen.port()))
+        : Optional.empty();
+  }
+
   private static void requireReachable(String key, Endpoint endpoint) {
     endpoint
         .unreachableReason()
@@ -293,9 +316,12 @@ public record NodeConfig(
 
   static NodeConfig read(Config config) {
     SettingsReader reader = new SettingsReader(config);
+    Endpoint listen = endpoint("listen", config.getString("listen"));
     return new NodeConfig(
-        endpoint("listen", config.getString("listen")),
-        text(config, "advertise").map(text -> endpoint("advertise", text)),
+        listen,
+        text(config, "advertise")
+            .map(text -> endpoint("advertise", text))
+            .or(() -> onlyAddress(listen, config.getBoolean("client"))),
         config.getStringList("seeds").stream().map(text -> endpoint("seeds", text)).toList(),
         text(config, "data").map(text -> path("data", text)),
         text(config, "http").map(text -> endpoint("http", text)),

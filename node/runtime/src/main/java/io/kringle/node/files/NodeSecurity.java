@@ -84,12 +84,12 @@ public final class NodeSecurity {
         || !config.advertise().map(NodeSecurity::isLoopback).orElse(true);
   }
 
-  /** Returns whether only this machine can connect. An unknown host fails the start elsewhere. */
+  /** Returns whether only this machine can connect. A late name may get any address. */
   private static boolean isLoopback(Endpoint endpoint) {
     try {
       return InetAddress.getByName(endpoint.host()).isLoopbackAddress();
     } catch (UnknownHostException unknown) {
-      return true;
+      return false;
     }
   }
 

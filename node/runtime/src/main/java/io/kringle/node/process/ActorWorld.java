@@ -9,6 +9,7 @@ import io.kringle.ring.Event;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
@@ -93,6 +94,11 @@ final class ActorWorld implements World {
   @Override
   public long maxHeapBytes() {
     return Runtime.getRuntime().maxMemory();
+  }
+
+  @Override
+  public Resolver resolver() {
+    return new SystemResolver(answer -> self.tell(new Waiting(answer)));
   }
 
   @Override

@@ -36,6 +36,9 @@ final class IdAssignment {
   /** Whether the ring has replied, or the node has joined, or its id is fixed. */
   private volatile boolean isSettled;
 
+  /** Whether a ring has assigned the id. That ring exists, so the node must not create another. */
+  private volatile boolean isAssigned;
+
   /** The id of the next instance, if the present one has another. */
   private volatile Optional<Id> pending = Optional.empty();
 
@@ -97,7 +100,9 @@ final class IdAssignment {
   /** Puts the request for an id before a join, which fails if the instance must be replaced. */
   BiConsumer<ProtocolStack, Consumer<Result<Id>>> before(
       BiConsumer<ProtocolStack, Consumer<Result<Id>>> join) {
-    if (isSettled) {
+    if (isAssigned) {
+      return (stack, done) -> stack.lifecycle().join(config.seeds(), done);
+    } else if (isSettled) {
       return join;
     }
     return (stack, done) -> {
@@ -118,6 +123,7 @@ final class IdAssignment {
 
   private void settle(Id present, Id assigned) {
     pending = Optional.of(assigned).filter(id -> !id.equals(present));
+    isAssigned = pending.isPresent();
     isSettled = true;
   }
 
@@ -128,6 +134,7 @@ final class IdAssignment {
 
   /** Keeps the present id, because the node is in a ring. */
   void end() {
+    isAssigned = false;
     isSettled = true;
   }
 }

@@ -118,7 +118,12 @@ final class ProcessNode implements NodeInstance {
     boolean keepsRecords =
         config.persistsRecords() || data.filter(DataDirectory::holdsRecords).isPresent();
     entry =
-        new RingEntry(config, config.seeds(), memory, keepsRecords, config.listen().port() == 0);
+        new RingEntry(
+            config,
+            config.seeds(),
+            memory,
+            keepsRecords,
+            config.listen().port() == 0 && config.advertise().isEmpty());
     peersFile = data.map(directory -> new PeersFile(directory.peers()));
     remembered = memory.peers();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);

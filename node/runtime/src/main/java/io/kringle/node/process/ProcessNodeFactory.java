@@ -87,6 +87,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
 
   @Override
   public NodeInstance begin(Consumer<Throwable> broken) {
+    ListenName.await(listen, config.startTimeout());
     new LeftMarker(config).check();
     Optional<DataDirectory> data = config.data().map(path -> open());
     try {

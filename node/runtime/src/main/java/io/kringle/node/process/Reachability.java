@@ -3,12 +3,9 @@ package io.kringle.node.process;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.UnreachableFile;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +62,9 @@ final class Reachability {
 
   /** Changes the role after a failed join, if the settings allow that; returns whether it did. */
   boolean fallBack(CutOff cutOff) {
-    boolean isMeantToStore = cutOff.certain() || config.expect() > 0 || config.mayStartRing();
+    // A name that cannot be dialled may merely be late or stale.
+    boolean isMeantToStore =
+        cutOff.certain() || address.isName() || config.expect() > 0 || config.mayStartRing();
     if (!mayFallBack() || (policy.equals("auto") && isMeantToStore)) {
       return false;
     }
@@ -96,7 +95,6 @@ final class Reachability {
 
   /** Returns what the next instance advertises; empty for its listening address. */
   Optional<Endpoint> advertised(Id id) {
-    config.advertise().ifPresent(Reachability::requireKnownHost);
     if (role.client()) {
       return Optional.of(Endpoint.ofClient(id));
     }
@@ -106,19 +104,5 @@ final class Reachability {
   /** Returns the warning for the node's health. Thread-safe. */
   Optional<String> warning() {
     return warning;
-  }
-
-  /** Rejects an advertised name that does not resolve here, as it probably resolves nowhere. */
-  private static void requireKnownHost(Endpoint advertised) {
-    try {
-      InetAddress.getByName(advertised.host());
-    } catch (UnknownHostException unknown) {
-      throw ApiFailures.cannotStart(
-          "cannot resolve the host of kringle.advertise, "
-              + advertised
-              + ": "
-              + unknown.getMessage(),
-          unknown);
-    }
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.ring.Endpoint;
 import io.kringle.storage.rocks.RocksMemory;
+import io.kringle.transport.dns.LocalAddresses;
 import io.kringle.transport.tcp.TcpConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,14 +68,45 @@ class NodeConfigTest {
   }
 
   @Test
-  void wildcardListenAddressRequiresAdvertisedAddress() {
-    for (String listen : List.of("0.0.0.0:7400", "[::]:7400", "0:7400")) {
+  void wildcardListenAddressWithoutAFixedPortRequiresAdvertisedAddress() {
+    for (String listen : List.of("0.0.0.0:0", "[::]:0", "0:0")) {
       assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of("listen", listen)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("kringle.listen is the wildcard address " + listen)
           .hasMessageContaining("--advertise");
       NodeConfig.load(Optional.empty(), Map.of("listen", listen, "advertise", "10.0.0.1:7400"));
     }
+  }
+
+  @Test
+  void wildcardListenAddressAdvertisesTheAddressOfAMachineThatHasOnlyOne() {
+    List<String> hosts = LocalAddresses.external();
+    Map<String, String> settings = Map.of("listen", "0.0.0.0:7400");
+    if (hosts.size() == 1) {
+      assertThat(NodeConfig.load(Optional.empty(), settings).advertise())
+          .contains(new Endpoint(hosts.get(0), 7400));
+    } else {
+      assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), settings))
+          .hasMessageContainingAll("--advertise", hosts.toString());
+    }
+  }
+
+  @Test
+  void oneSeedNameMayStandForAllExpectedNodes() {
+    Map<String, ?> named = Map.of("seeds", List.of("kringle:7400"), "expect", 3);
+    Map<String, ?> literal = Map.of("seeds", List.of("10.0.0.1:7400"), "expect", 3);
+
+    assertThat(NodeConfig.load(Optional.empty(), named).expect()).isEqualTo(3);
+    assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), literal))
+        .hasMessageContaining("kringle.expect");
+  }
+
+  @Test
+  void aNodeWithASeedNameMayNotStartARingByItself() {
+    Map<String, ?> settings = Map.of("seeds", List.of("kringle:7400"), "may-start-ring", true);
+
+    assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), settings))
+        .hasMessageContainingAll("kringle.may-start-ring", "kringle.expect");
   }
 
   @Test
@@ -91,7 +123,13 @@ class NodeConfigTest {
 
   @Test
   void rejectsUnresolvableAdvertisedHostAtStart() {
-    assertThatThrownBy(() -> Kringle.builder().advertise("nowhere.invalid:7400").startAndWait())
+    assertThatThrownBy(
+            () ->
+                Kringle.builder()
+                    .advertise("nowhere.invalid:7400")
+                    .set("security.mode", "open")
+                    .set("start-timeout", "1ms")
+                    .startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("kringle.advertise, nowhere.invalid:7400");
   }

@@ -1,10 +1,12 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerLink {
   /** A client with a longer queue cannot use the part of the budget that is kept for the others. */
   private static final int CLIENT_BACKLOG_BYTES = 64 * 1024;
+
+  private static final int MAX_ALIASES = 4;
+
+  /**
+   * The addresses at which a dial has reached the connected process. Without them, each contact at
+   * an address of a seed name would replace the connection to a peer that advertises another.
+   */
+  private final Set<Endpoint> aliases = BoundedMap.newSet(MAX_ALIASES);
 
   private final FrameQueue queue;
 
@@ -149,14 +159,16 @@ final class PeerLink {
 
   /** Whether the connected peer advertises this endpoint, or was dialled at it. */
   boolean isAt(Endpoint endpoint) {
-    return current != null
-        && (peer.endpoint().equals(endpoint)
-            || current.dialledEndpoint().equals(Optional.of(endpoint)));
+    return current != null && (peer.endpoint().equals(endpoint) || aliases.contains(endpoint));
   }
 
   /** Chooses between the current connection and a new one; returns the one that a restart broke. */
   Optional<Connection> settle(Connection connection) {
     Connection before = current;
+    if (before == null || before.session() != connection.session()) {
+      aliases.clear();
+    }
+    connection.dialledEndpoint().ifPresent(aliases::add);
     if (before == null) {
       setCurrent(connection);
     } else if (before.session() != connection.session()) {

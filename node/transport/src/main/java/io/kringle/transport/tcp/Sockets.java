@@ -1,6 +1,8 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
+import io.kringle.transport.dns.NameLookups;
 import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,7 +26,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -36,9 +37,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,10 +47,6 @@ import org.jspecify.annotations.Nullable;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
-  /** Resolving a name may block, and the application may have filled the common pool. */
-  private static final Executor RESOLVERS =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("kringle-resolver", true));
-
   private static final int PORT_RETRIES = 3;
   private static final long PORT_RETRY_MILLIS = 20;
 
@@ -90,7 +84,8 @@ final class Sockets {
    * @param isWelcome filters by remote address; rejected connections are closed before any work
    * @param accept adds the handlers of a new connection
    */
-  ChannelFuture listen(Endpoint at, Predicate<InetAddress> isWelcome, Consumer<Channel> accept) {
+  ChannelFuture listen(
+      InetSocketAddress at, Predicate<InetAddress> isWelcome, Consumer<Channel> accept) {
     return new ServerBootstrap()
         .group(loop, loop)
         .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -116,7 +111,7 @@ final class Sockets {
                 accept.accept(channel);
               }
             })
-        .bind(at.host(), at.port());
+        .bind(at);
   }
 
   /**
@@ -201,12 +196,34 @@ final class Sockets {
     if (!to.isDialable()) {
       loop.execute(
           () -> failed.accept(new ConnectFailure(false, "the node accepts no connections")));
-    } else if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
-      connect(new InetSocketAddress(to.host(), to.port()), dial, 0);
     } else {
-      CompletableFuture.supplyAsync(() -> new InetSocketAddress(to.host(), to.port()), RESOLVERS)
-          .thenAcceptAsync(address -> connect(address, dial, 0), loop);
+      resolve(
+          to,
+          address -> connect(address, dial, 0),
+          reason -> failed.accept(new ConnectFailure(false, reason)));
     }
+  }
+
+  /**
+   * Finds the preferred address of an endpoint, and passes it on at once if the host is one. A name
+   * is looked up each time, off the event loop, on which the outcome is then reported.
+   */
+  void resolve(Endpoint at, Consumer<InetSocketAddress> found, Consumer<String> failed) {
+    if (at.isAddress() || at.isWildcard()) {
+      found.accept(new InetSocketAddress(at.host(), at.port()));
+      return;
+    }
+    NameLookups.SYSTEM
+        .lookUp(at.host())
+        .thenAcceptAsync(
+            answer -> {
+              if (answer instanceof Result.Ok<List<InetAddress>> ok) {
+                found.accept(new InetSocketAddress(ok.value().get(0), at.port()));
+              } else if (answer instanceof Result.Failed<List<InetAddress>> unknown) {
+                failed.accept(unknown.failure().message());
+              }
+            },
+            loop);
   }
 
   private record Dial(From from, Consumer<Channel> init, Consumer<ConnectFailure> failed) {

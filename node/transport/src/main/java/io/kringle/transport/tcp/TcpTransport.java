@@ -24,6 +24,7 @@ import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,7 +134,12 @@ public final class TcpTransport {
                 new TransportCounters(),
                 new SendBudget(config.limits().maxQueuedInAll()),
                 new LogThrottle(WARNING_INTERVAL, log::warn));
-    loop.execute(() -> listen(sockets, config.listen(), identity, context, bound));
+    loop.execute(
+        () ->
+            sockets.resolve(
+                config.listen(),
+                at -> listen(sockets, config.listen(), at, identity, context, bound),
+                reason -> bound.completeExceptionally(new UnknownHostException(reason))));
     return bound.copy();
   }
 
@@ -143,12 +149,13 @@ public final class TcpTransport {
   private static void listen(
       Sockets sockets,
       Endpoint address,
+      InetSocketAddress resolved,
       TcpIdentity identity,
       Function<Peer, TransportContext> contextOf,
       CompletableFuture<TcpTransport> bound) {
     ChannelFuture listening =
         sockets.listen(
-            address,
+            resolved,
             from -> bound.join().links.connections.isWelcome(from),
             channel -> bound.join().links.accept(channel));
     listening.addListener(

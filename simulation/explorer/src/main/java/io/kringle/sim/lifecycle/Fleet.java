@@ -28,13 +28,20 @@ final class Fleet {
   private SimulatedMachine starting = new SimulatedMachine(0, false);
 
   /** Starts the first member, which founds the ring. {@code install} equips each new process. */
-  Fleet(LifecycleContext context, boolean hasDisks, Consumer<Application> install) {
+  Fleet(
+      LifecycleContext context,
+      boolean hasDisks,
+      boolean hasSeedName,
+      Consumer<Application> install) {
     this.context = context;
     this.hasDisks = hasDisks;
     this.install = install;
     machines.add(starting);
     SimulatedRingBuilder<Kringle> builder =
         SimulatedRing.builder().nodes(1).inlineHandlers().beforeJoin(this::created);
+    if (hasSeedName) {
+      builder.withSeedName();
+    }
     ring = (hasDisks ? builder : builder.withoutDataDirectories()).startIn(context.simulation());
     context.every(SUPERVISION_INTERVAL, this::supervise);
   }

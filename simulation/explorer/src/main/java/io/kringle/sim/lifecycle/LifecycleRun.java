@@ -53,6 +53,7 @@ public final class LifecycleRun {
         new Fleet(
             context,
             random.chance(HAS_DISKS),
+            hasSeedName(),
             node -> activities.forEach(activity -> activity.install(node)));
     terminal = new OperatorTerminal(context, fleet);
     traffic = new Traffic(context, fleet, terminal, activities);
@@ -100,7 +101,15 @@ public final class LifecycleRun {
     }
   }
 
+  /** Every third seed runs the nodes as pods behind one name. */
+  private boolean hasSeedName() {
+    return Math.floorMod(config.seed(), 3) == 0;
+  }
+
   private void begin() {
+    if (hasSeedName()) {
+      terminal.headline("the nodes have one unreliable seed name, and new addresses at each start");
+    }
     terminal.headline("the nodes have " + (fleet.hasDisks() ? "" : "no ") + "data directories");
     traffic.begin();
     int nodes = config.get(NODES);
