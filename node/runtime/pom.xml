@@ -27,6 +27,10 @@
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-auth</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_2.13</artifactId>
     </dependency>

@@ -6,8 +6,12 @@ import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
 import io.kringle.PeerChannel;
 import io.kringle.PeerInfo;
+import io.kringle.auth.Tokens;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.Id;
+import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.SigningKey;
 import java.io.BufferedReader;
@@ -15,13 +19,14 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +42,7 @@ import java.util.stream.Collectors;
 public final class LabHost {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final Map<String, RingKey> ringKeys = new HashMap<>();
+  private final RingKey ringKey = RingKey.create("lab", Instant.now());
   private final Map<String, Kringle> nodes = new ConcurrentHashMap<>();
   private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
 
@@ -75,6 +80,7 @@ public final class LabHost {
     Kringle node = nodes.get(name);
     return switch (operation) {
       case "admit" -> CompletableFuture.completedFuture(admit(name, request.get(3)));
+      case "token" -> token(node);
       case "start" -> start(name, request.get(3));
       case "stop" -> node.stop();
       case "leave" -> node.leave();
@@ -117,24 +123,43 @@ public final class LabHost {
     };
   }
 
-  /** Does the work of {@code kringle ring-key admit}, without starting two JVMs for each node. */
-  private boolean admit(String name, JsonNode options) {
+  /** Does the work of {@code kringle ring-key admit}, and returns the id of the node. */
+  private String admit(String name, JsonNode options) {
     Path data = Path.of(options.get("data").asText());
-    RingKey ringKey =
-        ringKeys.computeIfAbsent(
-            options.get("ring").asText(), ring -> RingKey.create(ring, Instant.now()));
+    if (options.get("client").asBoolean()) {
+      return prepareClient(data, ringKey, options.get("id").asText().substring(0, 1));
+    }
     RingKey.Admission admission =
         RingKey.Admission.of(
             SigningKey.publicKey(NodeKeyFile.readOrCreate(data).publicText()),
             Optional.of(Id.ofHex(options.get("id").asText())),
             name,
             Duration.ofDays(90));
-    RingKey.Admitted admitted =
-        options.get("client").asBoolean()
-            ? ringKey.admitClient(admission, Instant.now())
-            : ringKey.admit(admission, Instant.now());
+    RingKey.Admitted admitted = ringKey.admit(admission, Instant.now());
     NodeKeyFile.admit(data, admitted.pem());
-    return true;
+    return admitted.id().toString();
+  }
+
+  /** Tries keys until the client's id has the prefix, and stores the ring's certificate. */
+  private static String prepareClient(Path data, RingKey ringKey, String prefix) {
+    try {
+      while (true) {
+        SigningKey key = NodeKeyFile.readOrCreate(data);
+        String id = Credentials.ofClient(key, ringKey.certificatePem()).id().toString();
+        if (id.startsWith(prefix)) {
+          Files.writeString(data.resolve("ring.crt"), ringKey.certificatePem());
+          return id;
+        }
+        Files.delete(data.resolve("node.key"));
+      }
+    } catch (IOException unwritable) {
+      throw new UncheckedIOException(unwritable);
+    }
+  }
+
+  private static CompletionStage<String> token(Kringle member) {
+    Grant grant = new Grant("", "lab", Set.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
+    return new Tokens(member.store()).issue(grant, Instant.now()).thenApply(Tokens.Created::text);
   }
 
   private CompletionStage<String> start(String name, JsonNode settings) {

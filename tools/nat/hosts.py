@@ -108,7 +108,7 @@ class Host:
 
 
 class Node:
-    """A node with a certificate and a data directory. It can restart on any host."""
+    """A node with a data directory, and a certificate or the lab's token. It can restart on any host."""
 
     def __init__(self, lab, name, node_id):
         self.lab = lab
@@ -116,6 +116,7 @@ class Node:
         self.id = node_id
         self.data = str(lab.work / name)
         self.host = None
+        self.credential = {}
 
     def start(self, host, settings):
         self.host = self.lab.host(host)
@@ -126,7 +127,7 @@ class Node:
         return self.start(host, {'listen': f'{ADDRESSES[host]}:{PORT}', **(settings or {})})
 
     def start_client(self, host, settings=None):
-        return self.start(host, {'client': True, **(settings or {})})
+        return self.start(host, {'client': True, **self.credential, **(settings or {})})
 
     def begin(self, operation, *arguments):
         return self.host.begin(self.name, operation, *arguments)
@@ -153,6 +154,7 @@ class Lab:
         self.work = work
         self.class_path = f'{class_path}:{work}/classes'
         self.hosts = {}
+        self.token = None
         compiler = subprocess.run([jdk_tool('javac'), *(f'-J{option}' for option in JVM_OPTIONS), '-proc:none', '-cp',
                                    class_path, '-d', work / 'classes', HERE / 'LabHost.java'])
         check(compiler.returncode == 0, 'LabHost.java does not compile')
@@ -167,9 +169,12 @@ class Lab:
             self.hosts[name] = Host(command, self.work / f'{name}.log')
         return self.hosts[name]
 
-    def admit(self, name, id_prefix, client=True, ring='lab'):
-        """Issues a certificate. Fixed ids make the same members relay and lead in every run."""
+    def admit(self, name, id_prefix, client=True):
+        """Issues a certificate, or prepares a client. Id prefixes make the same members relay in every run."""
         node = Node(self, name, id_prefix.ljust(40, '0'))
-        # The ring keys exist only in the memory of this host, which is never killed.
-        self.host('a1').begin(name, 'admit', {'data': node.data, 'id': node.id, 'client': client, 'ring': ring}).wait()
+        # The ring key exists only in the memory of this host, which is never killed.
+        options = {'data': node.data, 'id': node.id, 'client': client}
+        node.id = self.host('a1').begin(name, 'admit', options).wait()
+        if client:
+            node.credential = {'token': self.token, 'security.issuers': f'{node.data}/ring.crt'}
         return node

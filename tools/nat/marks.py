@@ -53,6 +53,7 @@ class Marks:
         self.clients = 0
         self.stops = []
         self.start_members(*MEMBER_HOSTS)
+        lab.token = self.members['p1'].call('token')
 
     def start_members(self, *hosts):
         for start in [self.members[host].start_member(host, MEMBER_SETTINGS) for host in hosts]:
@@ -171,23 +172,16 @@ class Marks:
             self.upgrade(alice, bob, ['punched'])
 
     def stranger(self):
-        """hostile: strangers, and a client's certificate on a member"""
+        """hostile: strangers, and a token of another ring"""
         forger = subprocess.run(self.network.command('b1', sys.executable, '-c', FORGED_TICKET), capture_output=True,
                                 text=True)
         check('ticket is unknown' in forger.stdout, f'the response to a forged ticket: {forger.stdout}{forger.stderr}')
         say('a forged relay ticket is refused with a reason')
 
-        # It keeps trying during the next scenarios.
-        foreigner = self.admit(ring='other')
-        start = foreigner.start_client('b1', {'start-timeout': '20s'})
-        refusal = f"the certificate of '{foreigner.name}' belongs to another ring"
-        await_true(lambda: refusal in self.members['p1'].host.log.read_text(), 'the refusal of another ring')
-        check(not start.done() or start.exception(), 'a client of another ring was admitted')
-        say('a client of another ring is refused because of its certificate')
-
-        error = refusal_of(self.admit().start_member('b1'), "a node with a client's certificate started as a member")
-        check('certificate' in error, f'the refusal of a client as a member does not name the cause: {error}')
-        say("a member with a client's certificate is refused because of it")
+        start = self.admit().start_client('b1', {'token': 'kringle_0123456789abcdef_' + 's' * 43})
+        error = refusal_of(start, 'a client of another ring was admitted')
+        check('belongs to another ring' in error, f'the refusal of a token does not name the cause: {error}')
+        say('a client of another ring is refused because of its token')
 
     def flood(self):
         """hostile: a client floods its relay"""

@@ -162,6 +162,32 @@ public interface KringleBuilder {
   }
 
   /**
+   * Sets the access token of a {@link #client}, which determines its permissions. Any number of
+   * processes may share one token. It needs the {@link #ringCertificate}, and is sent only to
+   * members that this certificate verifies. If the token is revoked or expires, the client ends
+   * within seconds: calls fail with {@code CLOSED}, and {@link Kringle#ended} gives the reason.
+   */
+  default KringleBuilder token(String token) {
+    return set("token", token);
+  }
+
+  /**
+   * Reads the {@link #token} from a file. When the file changes, the client switches to the new
+   * token within seconds.
+   */
+  default KringleBuilder tokenFile(Path file) {
+    return set("token-file", file.toString());
+  }
+
+  /**
+   * Sets the PEM file with the ring's public certificate, by which a client with a {@link #token}
+   * verifies the members. {@code kringle ring-key certificate} prints it.
+   */
+  default KringleBuilder ringCertificate(Path file) {
+    return set("security.issuers", file.toString());
+  }
+
+  /**
    * Sets a setting by name.
    *
    * @param name the path in {@code reference.conf} without the prefix {@code kringle}, such as

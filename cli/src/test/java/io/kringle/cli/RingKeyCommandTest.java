@@ -262,24 +262,6 @@ class RingKeyCommandTest {
     }
   }
 
-  @Test
-  void aClientStaysAClientWithARenewedCertificateOrANewKey() {
-    output("ring-key", "create", "--key", key());
-    Credentials first = admit(1, "--client");
-
-    assertThat(List.of(first, admit(1), admit(2, "--keep-id", first.id().toString())))
-        .allMatch(each -> each.isClient() && each.id().equals(first.id()));
-    assertThat(output("ring-key", "list", "--key", key()).lines())
-        .hasSize(3)
-        .allMatch(line -> line.endsWith("\tclient"));
-
-    assertThat(admit(3).isClient()).isFalse();
-    String member = output("node-key", "--data", node(3).toString());
-    assertThat(run("ring-key", "admit", "--key", key(), "--node", member, "--client"))
-        .isEqualTo(Exit.USAGE);
-    assertThat(err.toString()).contains("has a member's certificate, which would stay valid");
-  }
-
   private static double[] shares(Stream<Id> ids) {
     return EvenIds.ledShares(ids.sorted().toList());
   }
@@ -288,7 +270,7 @@ class RingKeyCommandTest {
   void foundersAreEvenlySpacedAndARevokedMemberFreesItsPlace() {
     output("ring-key", "create", "--key", key());
     Id first = admit(1, "--expect", "3").id();
-    admit(9, "--client");
+
     Id second = admit(2, "--expect", "3", "--name", "second").id();
     Id third = admit(3, "--expect", "3").id();
     assertThat(Arrays.stream(shares(Stream.of(first, second, third))))

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
+import io.kringle.auth.Tokens;
 import io.kringle.codec.KryoCodec;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.fixtures.Stranger;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -25,6 +28,11 @@ import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admission;
 import io.kringle.transport.identity.SigningKey;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Handshake;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -34,6 +42,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -203,20 +212,51 @@ class HostileNodeTest {
   }
 
   private static Credentials client() {
-    SigningKey key = SigningKey.create();
-    Admission admission =
-        Admission.of(
-            SigningKey.publicKey(key.publicText()), Optional.empty(), "client", Duration.ofDays(1));
-    return Credentials.admitted(key, RING.admitClient(admission, Instant.now()).pem());
+    return Credentials.ofClient(SigningKey.create(), RING.certificatePem());
+  }
+
+  /** Connects with a client's key, and presents a valid token. */
+  private static Socket connectWithToken(Credentials client) throws IOException {
+    Grant grant = new Grant("", "app", Set.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
+    String token = Await.join(new Tokens(NODES.get(0).store()).issue(grant, Instant.now())).text();
+    ByteBuf greeting = Unpooled.buffer();
+    Handshake.write(greeting, new Greeting.Token(token));
+    Socket socket = connect(Endpoint.parse(NODES.get(0).endpoint()), Optional.of(client));
+    socket.getOutputStream().write(ByteBufUtil.getBytes(greeting));
+    return socket;
+  }
+
+  private static void introduce(Socket socket, Id id, Endpoint advertised) throws IOException {
+    try (Stranger attacker = Stranger.talkingAtOnce(socket, id, advertised, List.of())) {
+      attacker.readAnswer();
+    }
+  }
+
+  @Test
+  void rejectsClientWithoutToken() throws IOException {
+    Credentials client = client();
+    Socket socket = connect(Endpoint.parse(NODES.get(0).endpoint()), Optional.of(client));
+
+    assertThatThrownBy(() -> introduce(socket, client.id(), Endpoint.ofClient(client.id())))
+        .hasMessageContaining("needs an access token");
+  }
+
+  @Test
+  void rejectsClientThatClaimsIdOfAnotherNode() {
+    for (Id victim : List.of(client().id(), Id.ofHex(NODES.get(1).id()))) {
+      assertThatThrownBy(
+              () -> introduce(connectWithToken(client()), victim, Endpoint.ofClient(victim)))
+          .hasMessageContaining("its key gives it the id");
+    }
   }
 
   @Test
   void rejectsClientThatClaimsToBeMember() {
     Credentials client = client();
-    Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
 
-    assertThatThrownBy(() -> say(target, Optional.of(client), client.id(), List.of()))
-        .hasMessageContaining("has a client's certificate and cannot be a member");
+    assertThatThrownBy(
+            () -> introduce(connectWithToken(client), client.id(), new Endpoint("127.0.0.1", 1)))
+        .hasMessageContaining("has only an access token and cannot be a member");
   }
 
   @Test
@@ -238,8 +278,7 @@ class HostileNodeTest {
     assertThat(ofMembers).hasSizeGreaterThan(20);
     List<String> before = arcs();
     Credentials client = client();
-    Socket socket = connect(Endpoint.parse(NODES.get(0).endpoint()), Optional.of(client));
-
+    Socket socket = connectWithToken(client);
     try (Stranger attacker =
         Stranger.talkingAtOnce(socket, client.id(), Endpoint.ofClient(client.id()), ofMembers)) {
       attacker.readAnswer();

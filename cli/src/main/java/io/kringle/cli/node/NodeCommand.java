@@ -52,6 +52,21 @@ public final class NodeCommand implements Callable<Integer> {
   private boolean client;
 
   @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "File with the access token of a client; reloaded when it changes. Default:"
+              + " $KRINGLE_TOKEN.")
+  private Optional<String> tokenFile = Optional.empty();
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description =
+          "File with the ring's certificate, by which a client with a token verifies members.")
+  private Optional<String> ca = Optional.empty();
+
+  @Option(
       names = "--expect",
       paramLabel = "N",
       description =
@@ -169,6 +184,8 @@ public final class NodeCommand implements Callable<Integer> {
     if (client) {
       settings.put("client", true);
     }
+    tokenFile.ifPresent(file -> settings.put("token-file", file));
+    ca.ifPresent(file -> settings.put("security.issuers", file));
     expect.ifPresent(nodes -> settings.put("expect", nodes));
     data.ifPresent(path -> settings.put("data", path.toString()));
     http.ifPresent(text -> settings.put("http", text));

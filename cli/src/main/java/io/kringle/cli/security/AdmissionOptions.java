@@ -42,22 +42,15 @@ final class AdmissionOptions {
               + " HTTPS. Default: the previous ones.")
   private @Nullable List<String> hosts;
 
-  @Option(
-      names = "--client",
-      description =
-          "Admit a client, which can use the ring but cannot become a member. A renewed certificate"
-              + " keeps this role.")
-  private boolean client;
-
   @Mixin private final IdOptions ids = new IdOptions();
 
   /**
    * Signs a certificate and records it next to the ring key. By default, a node that was admitted
-   * before keeps its id, name, tags, hosts and role, and a new node gets an id in the largest gap
-   * and is named after its key.
+   * before keeps its id, name, tags and hosts, and a new node gets an id in the largest gap and is
+   * named after its key.
    *
    * @throws IllegalArgumentException if a name or tag is malformed, another node has the name, or
-   *     the node's key was revoked, or a member's key is to become a client's
+   *     the node's key was revoked
    */
   Admitted admit(
       RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
@@ -80,20 +73,7 @@ final class AdmissionOptions {
             .orElse(text.substring(0, DEFAULT_NAME_LENGTH));
     requireUniqueName(file, all, nodeName, text);
     Optional<Id> nodeId = keptId.or(() -> previous.map(issued -> Id.ofHex(issued.id())));
-    if (client && previous.filter(issued -> !issued.isClient()).isPresent()) {
-      throw new IllegalArgumentException(
-          ("key %s has a member's certificate, which would stay valid: revoke it, delete node.key"
-                  + " on its machine, and admit the new key")
-              .formatted(text));
-    }
-    Optional<String> idText = nodeId.map(Id::toString);
-    boolean wasClient =
-        all.stream()
-            .anyMatch(
-                issued ->
-                    issued.isClient()
-                        && (issued.node().equals(text) || idText.equals(Optional.of(issued.id()))));
-    Optional<Id> id = client || wasClient ? nodeId : nodeId.or(() -> Optional.of(ids.next(file)));
+    Optional<Id> id = nodeId.or(() -> Optional.of(ids.next(file)));
     Admission admission =
         new Admission(
             node,
@@ -103,8 +83,7 @@ final class AdmissionOptions {
             given(tags, previous.map(RingKeyFile.Issued::tags)),
             given(hosts, previous.map(RingKeyFile.Issued::hosts)));
     Instant now = Instant.now();
-    Admitted admitted =
-        client || wasClient ? key.admitClient(admission, now) : key.admit(admission, now);
+    Admitted admitted = key.admit(admission, now);
     file.record(RingKeyFile.Issued.of(admitted, admission));
     return admitted;
   }

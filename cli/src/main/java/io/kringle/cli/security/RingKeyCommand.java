@@ -103,10 +103,7 @@ public final class RingKeyCommand {
     file.revoke(key, matching.stream()).forEach(System.out::println);
   }
 
-  @Command(
-      description =
-          "List the issued certificates: serial number, id, key, name, expiry, and 'client' for a"
-              + " client's.")
+  @Command(description = "List the issued certificates: serial number, id, key, name and expiry.")
   void list(@Mixin RingKeyFile file) {
     for (RingKeyFile.Issued issued : file.allIssued()) {
       System.out.println(issued + (file.isRevoked(issued) ? "\trevoked" : ""));

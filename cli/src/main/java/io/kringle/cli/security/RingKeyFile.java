@@ -32,7 +32,6 @@ final class RingKeyFile {
   private static final int FIXED_COLUMNS = 5;
   private static final String TAGS = "tags=";
   private static final String HOSTS = "hosts=";
-  private static final String CLIENT = "client";
 
   @Option(
       names = "--key",
@@ -47,7 +46,6 @@ final class RingKeyFile {
       String node,
       String name,
       Instant until,
-      boolean isClient,
       List<String> tags,
       List<String> hosts) {
     static Issued of(Admitted admitted, RingKey.Admission admission) {
@@ -57,7 +55,6 @@ final class RingKeyFile {
           SigningKey.text(admission.node()),
           admitted.name(),
           admitted.until(),
-          admitted.isClient(),
           admission.tags(),
           admission.hosts());
     }
@@ -70,7 +67,6 @@ final class RingKeyFile {
           parts[2],
           parts[3],
           Instant.parse(parts[4]),
-          line.endsWith(TAB + CLIENT),
           values(parts, TAGS),
           values(parts, HOSTS));
     }
@@ -88,7 +84,7 @@ final class RingKeyFile {
     }
 
     Issued movedTo(String newId) {
-      return new Issued(serial, newId, node, name, until, isClient, tags, hosts);
+      return new Issued(serial, newId, node, name, until, tags, hosts);
     }
 
     /** Returns whether the text is this certificate's name, key, serial number or id. */
@@ -100,8 +96,7 @@ final class RingKeyFile {
     public String toString() {
       return String.join(TAB, serial.toString(HEXADECIMAL), id, node, name, until.toString())
           + column(TAGS, tags)
-          + column(HOSTS, hosts)
-          + (isClient ? TAB + CLIENT : "");
+          + column(HOSTS, hosts);
     }
   }
 
@@ -161,9 +156,7 @@ final class RingKeyFile {
   List<Issued> members() {
     Map<String, Issued> latest = new LinkedHashMap<>();
     allIssued().forEach(issued -> latest.put(issued.node(), issued));
-    return latest.values().stream()
-        .filter(issued -> !issued.isClient() && !isRevoked(issued))
-        .toList();
+    return latest.values().stream().filter(issued -> !isRevoked(issued)).toList();
   }
 
   /** Runs an action while no other thread or process issues a certificate with this key. */

@@ -81,8 +81,8 @@ final class RingKeyInviteCommand implements Runnable {
 
   private String admit(RingKey key, PublicKey node, Optional<String> name) {
     Admitted admitted = options.admit(file, key, node, name, Optional.empty());
-    String role = admitted.isClient() ? "client" : "node";
-    System.err.println("admitted " + admitted.name() + " as " + role + " " + admitted.id());
+
+    System.err.println("admitted " + admitted.name() + " as node " + admitted.id());
     return admitted.pem();
   }
 }

@@ -10,14 +10,19 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Verifies the tokens that callers present. Thread-safe. */
 public final class Authenticator {
-  private final Tokens tokens;
+  private final Supplier<TokenSource> tokens;
   private final Optional<IssuedToken> local;
   private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
   public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
+    this(tokens::source, local);
+  }
+
+  Authenticator(Supplier<TokenSource> tokens, Optional<IssuedToken> local) {
     this.tokens = tokens;
     this.local = local;
   }
@@ -31,7 +36,15 @@ public final class Authenticator {
   public static Authenticator of(FrontendContext context) {
     return context.shared(
         Authenticator.class,
-        () -> new Authenticator(Tokens.of(context), context.data().map(Authenticator::localToken)));
+        () -> new Authenticator(source(context), context.data().map(Authenticator::localToken)));
+  }
+
+  /** A node may become a client after its front ends have started. */
+  private static Supplier<TokenSource> source(FrontendContext context) {
+    TokenService service = context.node().feature(TokenService.class);
+    TokenSource stored = Tokens.of(context).source();
+    TokenSource asked = new VerifiedClaims(service::verify, System::nanoTime);
+    return () -> service.isClient() ? asked : stored;
   }
 
   private static IssuedToken localToken(Path data) {
@@ -74,34 +87,48 @@ public final class Authenticator {
    * @return fails if the token cannot be looked up in the ring
    */
   public CompletionStage<Verdict> authenticate(String text, InetAddress from) {
-    Optional<Token> token = Token.parse(text);
-    if (token.filter(this::wasValid).isEmpty()) {
+    return authenticate(Claim.ofToken(text), from);
+  }
+
+  /** A repeated claim is no new guess: all processes of an application may have one wrong token. */
+  CompletionStage<Verdict> authenticate(Optional<Claim> claim, InetAddress from) {
+    boolean isRepeated = claim.filter(tokens.get()::isRepeated).isPresent();
+    if (!isRepeated && claim.filter(this::wasValid).isEmpty()) {
       Optional<Duration> pause = failures.retryAfter(from);
       if (pause.isPresent()) {
         return CompletableFuture.completedFuture(new Verdict.Throttled(pause.get()));
       }
     }
-    if (token.isEmpty()) {
+    if (claim.isEmpty()) {
       return CompletableFuture.completedFuture(reject("the token is malformed", from));
     }
-    return find(token.get().id()).thenApply(issued -> compare(token.get(), issued, from));
+    String reason = "the token is unknown, revoked or expired";
+    return verify(claim.get())
+        .thenApply(
+            issued ->
+                issued
+                    .filter(known -> !known.isExpired(Instant.now()))
+                    .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
+                    .orElseGet(
+                        () -> isRepeated ? new Verdict.Rejected(reason) : reject(reason, from)));
   }
 
-  private boolean wasValid(Token token) {
-    return token.id().equals(Token.LOCAL)
-        ? local.filter(known -> token.matches(known.hash())).isPresent()
-        : tokens.wasValid(token);
+  private boolean wasValid(Claim claim) {
+    return claim.isLocal()
+        ? local.filter(claim::matches).isPresent()
+        : tokens.get().wasValid(claim);
+  }
+
+  private CompletableFuture<Optional<IssuedToken>> verify(Claim claim) {
+    return claim.isLocal()
+        ? CompletableFuture.completedFuture(local.filter(claim::matches))
+        : tokens.get().verify(claim);
   }
 
   private CompletableFuture<Optional<IssuedToken>> find(String id) {
-    return id.equals(Token.LOCAL) ? CompletableFuture.completedFuture(local) : tokens.find(id);
-  }
-
-  private Verdict compare(Token token, Optional<IssuedToken> issued, InetAddress from) {
-    return issued
-        .filter(known -> token.matches(known.hash()) && !known.isExpired(Instant.now()))
-        .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
-        .orElseGet(() -> reject("the token is unknown, revoked or expired", from));
+    return id.equals(Token.LOCAL)
+        ? CompletableFuture.completedFuture(local)
+        : tokens.get().find(id);
   }
 
   private Verdict reject(String reason, InetAddress from) {

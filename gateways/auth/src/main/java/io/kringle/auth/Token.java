@@ -3,7 +3,6 @@ package io.kringle.auth;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.common.Sha256;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -67,11 +66,6 @@ final class Token {
 
   String hash() {
     return hash;
-  }
-
-  /** Compares hashes in constant time. */
-  boolean matches(String otherHash) {
-    return MessageDigest.isEqual(hash.getBytes(US_ASCII), otherHash.getBytes(US_ASCII));
   }
 
   @Override

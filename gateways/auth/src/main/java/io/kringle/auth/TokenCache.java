@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 final class TokenCache {
   static final Duration TTL = Duration.ofSeconds(3);
   static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final int MAX_SIZE = 10_000;
+  static final int MAX_SIZE = 10_000;
 
   private final Function<String, CompletionStage<Optional<IssuedToken>>> ring;
   private final LongSupplier nanos;
@@ -65,6 +65,10 @@ final class TokenCache {
   /** Returns the last known result, regardless of its age. */
   synchronized Optional<IssuedToken> last(String id) {
     return latest.find(id).flatMap(Lookup::last);
+  }
+
+  synchronized boolean contains(String id) {
+    return latest.containsKey(id);
   }
 
   synchronized void invalidate(String id) {

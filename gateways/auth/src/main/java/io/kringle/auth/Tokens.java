@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
  * it is replicated and expires like any other record. Thread-safe.
  */
 public final class Tokens {
-  private static final String KEY_PREFIX = Names.INTERNAL + "tokens/";
+  static final String KEY_PREFIX = Names.INTERNAL + "tokens/";
   private static final int PAGE_SIZE = 100;
 
   private final KringleStore store;
@@ -126,12 +126,23 @@ public final class Tokens {
         .filter(issued -> entry.key().equals(KEY_PREFIX + issued.grant().id()));
   }
 
-  CompletableFuture<Optional<IssuedToken>> find(String id) {
-    return recent.find(id);
-  }
+  /** Returns the view of the stored tokens that a member authenticates with. */
+  TokenSource source() {
+    return new TokenSource() {
+      @Override
+      public CompletableFuture<Optional<IssuedToken>> verify(Claim claim) {
+        return find(claim.id()).thenApply(found -> found.filter(claim::matches));
+      }
 
-  /** Returns whether a token was valid at the last lookup. */
-  boolean wasValid(Token token) {
-    return recent.last(token.id()).filter(issued -> token.matches(issued.hash())).isPresent();
+      @Override
+      public CompletableFuture<Optional<IssuedToken>> find(String id) {
+        return recent.find(id);
+      }
+
+      @Override
+      public boolean wasValid(Claim claim) {
+        return recent.last(claim.id()).filter(claim::matches).isPresent();
+      }
+    };
   }
 }

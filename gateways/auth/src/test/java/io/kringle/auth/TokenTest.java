@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,8 +26,11 @@ class TokenTest {
     Token token = Token.parse(text).orElseThrow();
     String changed = text.substring(0, text.length() - 1) + (text.endsWith("A") ? "B" : "A");
 
-    assertThat(Token.parse(text).orElseThrow().matches(token.hash())).isTrue();
-    assertThat(Token.parse(changed).orElseThrow().matches(token.hash())).isFalse();
+    Grant grant = new Grant(token.id(), "app", Set.of(), Grant.ALL, Grant.ALL, Optional.empty());
+    IssuedToken issued = new IssuedToken(grant, token.hash(), NOW);
+
+    assertThat(Claim.ofToken(text).orElseThrow().matches(issued)).isTrue();
+    assertThat(Claim.ofToken(changed).orElseThrow().matches(issued)).isFalse();
     assertThat(token).hasToString(token.id());
     assertThat(token.hash()).doesNotContain(text.substring(text.length() - 20));
   }

@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
+import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.access.Grant;

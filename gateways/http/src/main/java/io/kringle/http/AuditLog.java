@@ -16,10 +16,6 @@ final class AuditLog {
 
   private AuditLog() {}
 
-  static void write(String line) {
-    LOG.info("{}", line);
-  }
-
   static Response record(Route route, Request request, Response response) {
     LOG.info(
         "{} {}{} status={}{} token={} name={} address={}",

@@ -1,5 +1,6 @@
 package io.kringle.http;
 
+import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.ProblemException;

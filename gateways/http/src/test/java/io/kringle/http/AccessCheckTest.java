@@ -7,6 +7,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
+import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Tokens;
 import io.kringle.common.access.Role;

@@ -23,8 +23,6 @@ import io.kringle.StoreChange;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
-import io.kringle.auth.Tokens;
-import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
@@ -36,10 +34,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -51,12 +47,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses every feature from two real clients of a ring of three members. */
+/** Uses every feature from two real clients with one access token, in a ring of three members. */
 class FeaturesOnAClientTest {
   private static final Duration LIMIT = Await.LIMIT;
   private static final Duration TTL = Duration.ofSeconds(30);
 
   @TempDir static Path directory;
+  private static SecuredRing ring;
   private static List<Kringle> members;
   private static Kringle client;
   private static Kringle other;
@@ -65,29 +62,23 @@ class FeaturesOnAClientTest {
 
   @BeforeAll
   static void start() {
-    Kringle first = Kringle.builder().startAndWait();
-    String seed = first.endpoint();
-    members =
-        List.of(
-            first,
-            Kringle.builder().seeds(seed).startAndWait(),
-            Kringle.builder().seeds(seed).startAndWait());
+    ring = new SecuredRing(directory, 3);
+    members = ring.members();
+    String token = ring.token(Role.ADMIN);
     client =
-        Kringle.builder()
-            .client()
-            .seeds(seed)
+        ring.client(token)
             .data(directory.resolve("client"))
             .http("127.0.0.1:0")
             .set("http-gateway.access", "tokens")
             .startAndWait();
-    other = Kringle.builder().client().seeds(seed).startAndWait();
+    other = ring.client(token).startAndWait();
   }
 
   @AfterAll
   static void stop() {
     client.close();
     other.close();
-    members.forEach(Kringle::close);
+    ring.close();
   }
 
   @Test
@@ -180,9 +171,7 @@ class FeaturesOnAClientTest {
         .withMessageContaining("register the service on the members");
     assertThatExceptionOfType(KringleException.class)
         .isThrownBy(
-            Kringle.builder()
-                    .client()
-                    .seeds(members.get(0).endpoint())
+            ring.client(ring.token(Role.ADMIN))
                     .beforeJoin(node -> service(node).handle(text -> text))
                 ::startAndWait)
         .withMessageContaining("register the service on the members");
@@ -277,9 +266,7 @@ class FeaturesOnAClientTest {
   @Test
   void clientHttpApiAcceptsTokensIssuedByRing() throws IOException {
     String admin = Files.readString(directory.resolve("client/admin-token")).strip();
-    Grant grant = new Grant("", "app", Set.of(Role.WRITE), Grant.ALL, Grant.ALL, Optional.empty());
-    String token =
-        Await.join(new Tokens(members.get(0).store()).issue(grant, Instant.now())).text();
+    String token = ring.token(Role.WRITE);
 
     assertThat(send(admin, "POST", "/v1/tokens", "{\"name\":\"a\",\"roles\":[\"admin\"]}").body())
         .contains("through a member");

@@ -32,6 +32,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.Capacity;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.tokens.LiveTokens;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Id;
@@ -108,6 +109,7 @@ public final class LiveNode implements Kringle {
             memberOnly);
     List<FeatureRuntime> features = new ArrayList<>();
     Features.all().forEach(feature -> features.add(feature.runtime(context)));
+    features.add(new LiveTokens(context));
     features.add(new NodeMover(this, config, context, platform));
     services = new NodeServices(platform, features);
     leaving = new LeaveOperation(calls, platform, services, this::endLeft);

@@ -18,6 +18,7 @@ import io.kringle.node.spi.Layers;
 import io.kringle.node.spi.Lifecycle;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.tokens.TokenLookup;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
@@ -134,6 +135,7 @@ public final class NodeStack implements ProtocolStack {
       health = new HealthCheck(ring, replication);
     }
     members().serve(this);
+    TokenLookup.serve(this);
   }
 
   private List<Peer> knownMembers() {

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.codec.WireMessages;
 import io.kringle.node.spi.Features;
+import io.kringle.node.tokens.TokenMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
@@ -34,6 +35,7 @@ public final class Schemas {
         .addCarried(282, NodeMessage.MoveReply.class)
         .add(283, MoveService.Status.class)
         .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.CountHops.class);
+    TokenMessage.register(schema);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }

@@ -107,6 +107,7 @@ final class ArchitectureTest {
         "node",
         List.of(
             "api",
+            "auth",
             "codec",
             "transport",
             "common",
@@ -167,7 +168,7 @@ final class ArchitectureTest {
 
   private static String[] packages(String layer) {
     if (layer.equals("node")) {
-      return Stream.of("", ".config", ".files", ".process", ".fixture")
+      return Stream.of("", ".config", ".files", ".process", ".tokens", ".fixture")
           .map(part -> "io.kringle.node" + part)
           .toArray(String[]::new);
     }

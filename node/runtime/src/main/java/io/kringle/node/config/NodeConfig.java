@@ -106,6 +106,11 @@ public record NodeConfig(
           "the storage engine %s (kringle.store.engine) needs a directory: set kringle.data"
               .formatted(storage.engine().orElseThrow()));
     }
+    require(
+        client || security.issuers().isEmpty() || security.certificate().isPresent(),
+        "security.certificate",
+        "must be set together with key and issuers, unless the node is a client",
+        "");
     advertise.ifPresent(endpoint -> requireReachable("advertise", endpoint));
     seeds.forEach(endpoint -> requireReachable("seeds", endpoint));
   }
@@ -196,13 +201,14 @@ public record NodeConfig(
       int idWork,
       Optional<String> certificate,
       Optional<String> key,
-      Optional<String> issuers) {
-    /** Validates the range, and that the three files are set together. */
+      Optional<String> issuers,
+      TokenSettings token) {
+    /** Validates the range, and that a certificate has its key and issuers. */
     public Security {
       Ranges.within(KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
-              && certificate.isPresent() == issuers.isPresent(),
+              && (certificate.isEmpty() || issuers.isPresent()),
           KnownSettings.ROOT + ".security.certificate",
           "must be set together with key and issuers",
           certificate.orElse(""));
@@ -374,7 +380,8 @@ public record NodeConfig(
         config.getInt("security.id-work"),
         text(config, "security.certificate"),
         text(config, "security.key"),
-        text(config, "security.issuers"));
+        text(config, "security.issuers"),
+        TokenSettings.read(config));
   }
 
   private static Optional<String> text(Config config, String key) {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import io.kringle.auth.Tokens;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +148,10 @@ public final class NodeSettings {
     ConfigValue value = settings.getValue(name);
     boolean isDefault = value.origin().equals(known.defaults().getValue(name).origin());
     String origin = isDefault ? "default" : KnownSettings.where(value);
-    String text = value.render(ConfigRenderOptions.concise());
+    String text =
+        name.equals(TokenSettings.SECRET) && !isDefault
+            ? "\"***\""
+            : Tokens.redact(value.render(ConfigRenderOptions.concise()));
     return "%s.%s = %s  # %s".formatted(KnownSettings.ROOT, name, text, origin);
   }
 }

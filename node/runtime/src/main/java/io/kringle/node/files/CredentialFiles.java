@@ -67,9 +67,20 @@ final class CredentialFiles {
       return issued(settings.certificate().get());
     }
     if (!hasCertificate()) {
-      return Credentials.of(ownKey());
+      return settings.issuers().map(this::ofClient).orElseGet(() -> Credentials.of(ownKey()));
     }
     return trusting(admitted(admission(data.orElseThrow())), trusted(data.orElseThrow()));
+  }
+
+  private Credentials ofClient(String issuers) {
+    try {
+      return Credentials.ofClient(ownKey(), Files.readString(Path.of(issuers)));
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw ApiFailures.cannotStart(
+          "cannot use the ring's certificate %s (kringle.security.issuers): %s; it must contain the output of 'kringle ring-key certificate'"
+              .formatted(issuers, NodeFiles.reason(unusable)),
+          unusable);
+    }
   }
 
   private static Credentials trusting(Credentials own, Path file) {

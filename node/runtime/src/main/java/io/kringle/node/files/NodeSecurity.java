@@ -38,6 +38,7 @@ public final class NodeSecurity {
 
   private final NodeConfig config;
   private final CredentialFiles files;
+  private final Optional<ClientToken> token;
   private final Mode mode;
   private final boolean isExposed;
   private final Optional<PublicIdentity> inPublic;
@@ -54,7 +55,8 @@ public final class NodeSecurity {
   public NodeSecurity(NodeConfig config) {
     this.config = config;
     files = new CredentialFiles(config);
-    boolean isAdmitted = files.hasCertificate();
+    token = ClientToken.of(config, files.hasCertificate());
+    boolean isAdmitted = files.hasCertificate() || token.isPresent();
     mode = config.security().mode().orElse(isAdmitted ? Mode.REQUIRE : Mode.OPEN);
     boolean isOpenToAll =
         mode == Mode.PUBLIC || config.security().mode().equals(Optional.of(Mode.OPEN));
@@ -69,11 +71,8 @@ public final class NodeSecurity {
             () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read),
             InstantSource.system());
     revocations = config.data().map(path -> new RevocationFile(path, identification));
-    if (isAdmitted && !config.client() && identification.credentials().isClient()) {
-      throw ApiFailures.cannotStart(
-          "this node has a client's certificate and cannot be a member: start it with --client"
-              + " (kringle.client = true)");
-    }
+    // Read now, so that an unusable file fails the start.
+    token.ifPresent(any -> identification.credentials());
     if (isAdmitted) {
       revocations.ifPresent(RevocationFile::exchange);
     }
@@ -95,6 +94,13 @@ public final class NodeSecurity {
 
   /** Without authentication, any node that connects could join the ring. */
   private KringleException unprotected() {
+    if (config.client()) {
+      return ApiFailures.cannotStart(
+          "other machines can reach this client, but it has no access token and no certificate: set"
+              + " kringle.token or kringle.token-file (--token-file) and the ring's certificate in"
+              + " kringle.security.issuers (--ca), or start it with --insecure"
+              + " (kringle.security.mode = open)");
+    }
     String way =
         config
             .data()
@@ -132,6 +138,11 @@ public final class NodeSecurity {
         .orElse(SecureRoutingConfig.NONE);
   }
 
+  /** Returns the present access token of a client. Thread-safe. */
+  public Optional<String> token() {
+    return token.map(ClientToken::text);
+  }
+
   /** Returns the authenticator for connections to peers. */
   public PeerAuthenticator identification() {
     return identification;
@@ -144,7 +155,7 @@ public final class NodeSecurity {
 
   /** Returns the id of a node without a data directory; by default one that its key proves. */
   public Id idWithoutData() {
-    if (files.hasCertificate() || inPublic.isPresent()) {
+    if (files.hasCertificate() || inPublic.isPresent() || token.isPresent()) {
       return sameAsConfigured(identification.credentials().id());
     }
     return mode == Mode.REQUIRE
@@ -171,7 +182,15 @@ public final class NodeSecurity {
               .formatted(
                   config.data().map(Path::toString).orElse(""), id, config.security().idWork()));
     }
-    if (files.hasCertificate() || inPublic.isPresent()) {
+    if (token.isPresent()) {
+      // The directory may be that of a client which had no token, and so had another id. One with
+      // replicas stays as it is, and fails the start.
+      Id derived = sameAsConfigured(identification.credentials().id());
+      if (!derived.equals(id) && !directory.holdsRecords()) {
+        directory.assignId(derived);
+      }
+
+    } else if (files.hasCertificate() || inPublic.isPresent()) {
       directory.admittedAs(sameAsConfigured(identification.credentials().id()));
     } else if (mode == Mode.REQUIRE && !id.equals(files.ownKey().id())) {
       throw ApiFailures.cannotStart(
@@ -188,8 +207,12 @@ public final class NodeSecurity {
    * @return revocations that an operator has added
    */
   public List<Revocation> refresh() {
-    if (inPublic.isPresent() || !files.hasCertificate()) {
+    if (inPublic.isPresent() || (!files.hasCertificate() && token.isEmpty())) {
       return List.of();
+    }
+    if (token.filter(ClientToken::reload).isPresent()) {
+      identification.renew(identification.credentials());
+      LOG.info("the client reconnects with a new access token");
     }
     if (files.haveChanged()) {
       renew();
@@ -252,6 +275,7 @@ public final class NodeSecurity {
   public List<String> warnings() {
     return Stream.of(
             modeWarning(),
+            token.flatMap(ClientToken::warning),
             rotationWarning(),
             expiryWarning(),
             revocations.flatMap(RevocationFile::warning))

@@ -19,6 +19,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Step;
+import io.kringle.node.tokens.PeerTokens;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -59,6 +60,8 @@ final class ProcessNode implements NodeInstance {
 
   /** A revocation must take effect in the whole ring within ten seconds. */
   private static final long SECURITY_READ_INTERVAL_MILLIS = 2_000;
+
+  private static final long TOKENS_CHECKED_INTERVAL_MILLIS = 1_000;
 
   private final NodeConfig config;
   private final NodeSecurity security;
@@ -130,6 +133,10 @@ final class ProcessNode implements NodeInstance {
     storage = new StorageOpener(config, codec, remembered).open(data, this::inStep);
     host = new HostMonitor(storage, security, runtime);
     inbound = new InboundBatch(node, runtime.watch());
+    PeerTokens tokens =
+        new PeerTokens(
+            identity.id(), security::token, step -> node.join().tell(step), this::tokenRejected);
+    security.identification().useTokens(tokens);
     transport =
         bind(
             listen,
@@ -141,11 +148,26 @@ final class ProcessNode implements NodeInstance {
             every(
                 FILES_CLOSED_INTERVAL_MILLIS,
                 () -> data.ifPresent(kept -> disk.execute(kept::closeNewFiles))),
+            every(TOKENS_CHECKED_INTERVAL_MILLIS, tokens::recheck),
             every(SECURITY_READ_INTERVAL_MILLIS, () -> disk.execute(this::refreshSecurity)));
   }
 
   private ScheduledFuture<?> every(long millis, Runnable chore) {
     return runtime.loop().scheduleAtFixedRate(chore, 0, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Ends a client whose token a member has rejected, unless its file holds another by now. */
+  private void tokenRejected(String token, String reason) {
+    disk.execute(
+        () -> {
+          refreshSecurity();
+          if (security.token().equals(Optional.of(token))) {
+            String remedy = "; create another with 'kringle token create', and restart the client";
+            ending.complete(
+                new Ending(
+                    Cause.REJECTED, "the ring has rejected this client: " + reason + remedy));
+          }
+        });
   }
 
   /** Sends an operator's new revocations to the ring. */
@@ -276,6 +298,13 @@ final class ProcessNode implements NodeInstance {
   public CompletionStage<Id> enter() {
     entry.resumed().ifPresent(any -> checkPreviousAddress());
     CompletableFuture<Id> answer = new CompletableFuture<>();
+    var unusedEnd =
+        ending.thenAccept(
+            end -> {
+              if (end.cause() == Cause.REJECTED) {
+                answer.completeExceptionally(ApiFailures.cannotStart(end.reason()));
+              }
+            });
     node.join()
         .tell(target -> entry.enter(target, assignment::before, result -> entered(answer, result)));
     return answer.thenApplyAsync(this::remember, disk);

@@ -252,14 +252,14 @@ final class RestartingSupervisor implements Supervisor {
         restart();
       }
       case REJECTED -> {
-        calls.close();
+        calls.close(ending.reason());
         old.close();
         giveUp(new KringleException(KringleException.Kind.CLOSED, ending.reason()));
       }
       case RING_REPLACED -> {
         // A client does not join the new ring by itself, because the versions, offsets and tokens
         // that its application holds mean nothing there.
-        calls.close();
+        calls.close(ending.reason());
         old.close();
         factory.forgetRing();
         giveUp(new KringleException(KringleException.Kind.CLOSED, ending.reason()));

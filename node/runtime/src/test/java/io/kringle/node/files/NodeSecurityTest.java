@@ -414,13 +414,33 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aClientsCertificateStartsOnlyAClient() throws IOException {
-    String key = NodeKeyFile.readOrCreate(data()).publicText();
-    Admission admission = Admission.of(SigningKey.publicKey(key), Optional.empty(), "app", QUARTER);
-    Files.writeString(
-        CredentialFiles.admission(data()), ring.admitClient(admission, Instant.now()).pem());
+  void aTokenThatWouldNotBeEnforcedFailsTheStart() throws IOException {
+    Files.createDirectories(data());
+    String issuers =
+        Files.writeString(data().resolve("ring.crt"), ring.certificatePem()).toString();
+    String token = "kringle_0123456789abcdef_" + "s".repeat(43);
+    String client = "client";
+    String ca = "security.issuers";
 
-    assertThatThrownBy(this::security).hasMessageContaining("start it with --client");
-    assertThat(security("client", "true").identification().mode()).isEqualTo(Mode.REQUIRE);
+    assertThatThrownBy(() -> security(client, "true", "token", token))
+        .hasMessageContaining("kringle ring-key certificate");
+    assertThatThrownBy(() -> security(client, "true", ca, issuers))
+        .hasMessageContaining("but no access token");
+    assertThatThrownBy(
+            () -> security(client, "true", ca, issuers, "token", token, "security.mode", "open"))
+        .hasMessageContaining("only to verified members");
+    assertThatThrownBy(() -> security(client, "true", ca, issuers, "token", token + "x"))
+        .hasMessageContaining("contains no access token")
+        .hasMessageNotContaining("sss");
+    assertThatThrownBy(() -> security(client, "true", ca, issuers, "token-file", token))
+        .hasMessageContaining("cannot read the access token")
+        .hasMessageNotContaining("sss");
+    assertThat(security(client, "true", ca, issuers, "token", token).mode())
+        .isEqualTo(Mode.REQUIRE);
+
+    admit(Optional.empty(), QUARTER);
+    assertThatThrownBy(() -> security(client, "true", ca, issuers, "token", token))
+        .hasMessageContaining("both a member's certificate");
+    assertThat(security("token", token).token()).isEmpty();
   }
 }

@@ -62,6 +62,9 @@ public final class CallQueue {
   private volatile @Nullable Mailbox node;
   private volatile boolean closed;
 
+  /** The end of the message with which calls fail after the close. */
+  private volatile String closeReason = "";
+
   /**
    * Creates a queue for a node that has not started.
    *
@@ -329,13 +332,21 @@ public final class CallQueue {
     node = null;
   }
 
+  /** Fails all pending and future calls, with a message that gives the reason. */
+  public void close(String reason) {
+    closeReason = ": " + reason;
+    close();
+  }
+
   /** Fails all pending and future calls. */
   public void close() {
     closed = true;
     releaseDeferred();
     failArriving();
     loop.execute(
-        () -> failEntered(KringleException.Kind.CLOSED, "the node was closed during the call"));
+        () ->
+            failEntered(
+                KringleException.Kind.CLOSED, "the node was closed during the call" + closeReason));
   }
 
   private void failArriving() {
@@ -400,7 +411,7 @@ public final class CallQueue {
 
     @Override
     public void refuse() {
-      fail(KringleException.Kind.CLOSED, "the node is closed");
+      fail(KringleException.Kind.CLOSED, "the node is closed" + closeReason);
     }
 
     /** Removes this call from {@code entered} by moving the last call to its index. */

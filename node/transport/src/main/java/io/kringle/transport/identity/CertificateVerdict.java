@@ -15,16 +15,12 @@ public sealed interface CertificateVerdict {
    * @param key its public key, in the form of {@link SigningKey#text}
    * @param issuer the trust anchor of its chain; empty if the ring has no issuers
    * @param until when the certificate expires
-   * @param isClient whether the peer may only be a client
    */
-  record Proven(
-      Id id,
-      String name,
-      String key,
-      Optional<X509Certificate> issuer,
-      Instant until,
-      boolean isClient)
+  record Proven(Id id, String name, String key, Optional<X509Certificate> issuer, Instant until)
       implements CertificateVerdict {}
+
+  /** The peer is a client with a key of its own. It has this id, but needs an access token. */
+  record ClientKey(Id id) implements CertificateVerdict {}
 
   /** The certificate is rejected, for a reason that both sides log. */
   record Unproven(String reason) implements CertificateVerdict {}

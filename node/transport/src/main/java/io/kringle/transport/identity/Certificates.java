@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 final class Certificates {
   static final String NODE = "kringle:node:";
 
-  /** Marks a client; a colon and the id may follow. */
-  static final String CLIENT = NODE + "client";
+  /** Marks the self-signed certificate of a client that presents an access token. */
+  private static final String CLIENT = "kringle:client";
 
   static final String TAG = "kringle:tag:";
 
@@ -86,6 +86,22 @@ final class Certificates {
         new Content(
             name, name, key.publicHalf(), Instant.EPOCH, NEVER, false, List.of(), List.of());
     return sign(serial, content, key);
+  }
+
+  /** Creates the certificate of a client that presents an access token. */
+  static X509Certificate ofClient(SigningKey key) {
+    String name = clientId(key.publicHalf()).toString();
+    List<String> uris = List.of(CLIENT);
+    return sign(
+        new Content(name, name, key.publicHalf(), Instant.EPOCH, NEVER, false, uris, List.of()),
+        key);
+  }
+
+  /** Returns the id of a client. It differs from the id that a member derives from the same key. */
+  static Id clientId(PublicKey key) {
+    MessageDigest digest = sha256();
+    digest.update((CLIENT + "\0").getBytes(US_ASCII));
+    return Id.fromBytes(digest.digest(key.getEncoded()), 0);
   }
 
   static BigInteger randomSerial() {
@@ -218,23 +234,19 @@ final class Certificates {
    */
   static Optional<Id> admittedId(X509Certificate certificate) {
     List<String> uris = names(certificate, URI).filter(uri -> uri.startsWith(NODE)).toList();
-    boolean isClient = isClient(certificate);
     try {
-      if (isClient && uris.size() > 1) {
-        return Optional.empty();
-      } else if (uris.isEmpty() || uris.get(0).equals(CLIENT)) {
+      if (uris.isEmpty()) {
         return names(certificate, DNS).findFirst().map(dns -> idOf(dns.getBytes(US_ASCII)));
       }
-      return Optional.of(
-          Id.ofHex(uris.get(0).substring((isClient ? CLIENT + ":" : NODE).length())));
+      return Optional.of(Id.ofHex(uris.get(0).substring(NODE.length())));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
   }
 
-  /** Whether a certificate admits its holder as a client only. */
+  /** Whether a certificate is that of a client with an access token. */
   static boolean isClient(X509Certificate certificate) {
-    return names(certificate, URI).anyMatch(uri -> uri.startsWith(CLIENT));
+    return names(certificate, URI).anyMatch(CLIENT::equals);
   }
 
   private static Stream<String> names(X509Certificate certificate, int kind) {

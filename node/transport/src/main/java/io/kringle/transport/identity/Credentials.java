@@ -18,9 +18,10 @@ import java.util.Optional;
 /**
  * A node's private key, certificate chain and trusted issuers. Immutable.
  *
- * <p>There are four kinds: a bare key, whose hash is the id; a key with proof of work; a
- * certificate from the ring key, which assigns the id; and a certificate from the operator's own
- * authority. The holder of a ring key is not a node, and presents the ring's certificate.
+ * <p>There are five kinds: a bare key, whose hash is the id; the key of a client that has an access
+ * token; a key with proof of work; a certificate from the ring key, which assigns the id; and a
+ * certificate from the operator's own authority. The holder of a ring key is not a node, and
+ * presents the ring's certificate.
  */
 public final class Credentials {
   private static final Map<String, String> SIGNATURES =
@@ -54,6 +55,21 @@ public final class Credentials {
     X509Certificate own = Certificates.selfSigned(key, key.id(), Certificates.randomSerial());
     return new Credentials(
         key.privateKey(), List.of(own), key.id(), Issuers.NONE, Optional.empty());
+  }
+
+  /**
+   * Creates the credentials of a client that presents an access token. The id is derived from the
+   * key.
+   *
+   * @param issuers the certificates of the ring's authorities, as PEM. If some are those of nodes,
+   *     as in a member's {@code node.crt}, these are skipped
+   * @throws IllegalArgumentException if it is malformed, or has no certificate of an authority
+   */
+  public static Credentials ofClient(SigningKey key, String issuers) {
+    Id id = Certificates.clientId(key.publicHalf());
+    List<X509Certificate> own = List.of(Certificates.ofClient(key));
+    return new Credentials(key.privateKey(), own, id, Issuers.NONE, Optional.empty())
+        .trusting(issuers);
   }
 
   /**
@@ -170,7 +186,7 @@ public final class Credentials {
     return id;
   }
 
-  /** Whether the certificate admits this node as a client only. */
+  /** Whether these are the credentials of a client that presents an access token. */
   public boolean isClient() {
     return Certificates.isClient(chain.get(0));
   }
@@ -187,6 +203,14 @@ public final class Credentials {
 
   /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
   CertificateVerdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
+    X509Certificate node = shown.get(0);
+    if (isClient()
+        && !Certificates.isClient(node)
+        && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
+      return new CertificateVerdict.Unproven(
+          "the node has no certificate, so it would not enforce the access token: admit the members"
+              + " with 'kringle ring-key admit', or start the client without a token");
+    }
     return requiredWork
         .map(work -> work.check(shown.get(0)))
         .orElseGet(() -> issuers.check(shown, revocations, now));

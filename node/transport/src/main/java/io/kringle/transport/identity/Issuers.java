@@ -67,6 +67,11 @@ final class Issuers {
     if (anchors.isEmpty()) {
       return proven(Certificates.idOf(node.getPublicKey()), node, Optional.empty());
     }
+    if (Certificates.isClient(node)) {
+      return SigningKey.isStrong(node.getPublicKey())
+          ? new CertificateVerdict.ClientKey(Certificates.clientId(node.getPublicKey()))
+          : unproven(node, "has no valid Ed25519 key");
+    }
     List<X509Certificate> path =
         chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
     if (certificates.contains(node)) {
@@ -94,8 +99,7 @@ final class Issuers {
         Certificates.subject(node),
         SigningKey.text(node.getPublicKey()),
         issuer,
-        node.getNotAfter().toInstant(),
-        Certificates.isClient(node));
+        node.getNotAfter().toInstant());
   }
 
   private static Unproven unproven(X509Certificate node, String problem) {

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -65,6 +66,7 @@ public final class PeerAuthenticator {
   private final Supplier<Credentials> source;
   private final AtomicReference<@Nullable TlsState> shown = new AtomicReference<>();
   private final AtomicInteger generation = new AtomicInteger();
+  private volatile Optional<AccessTokens> tokens = Optional.empty();
 
   /** Credentials and their TLS context, which caches the resumable sessions. */
   private record TlsState(Credentials credentials, SSLContext context) {}
@@ -83,6 +85,15 @@ public final class PeerAuthenticator {
 
   public Mode mode() {
     return mode;
+  }
+
+  /** Sets the access tokens. Without them, clients that present a token are refused. */
+  public void useTokens(AccessTokens given) {
+    tokens = Optional.of(given);
+  }
+
+  public Optional<AccessTokens> tokens() {
+    return tokens;
   }
 
   /** Replaces the credentials. A transport then reopens its connections. */

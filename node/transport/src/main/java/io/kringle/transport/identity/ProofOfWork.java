@@ -78,8 +78,7 @@ public record ProofOfWork(int bits) {
     int done = hashes.work(nonce);
     Id id = hashes.id(nonce);
     return done >= bits
-        ? new Proven(
-            id, id.toString(), SigningKey.text(key), Optional.empty(), Certificates.NEVER, false)
+        ? new Proven(id, id.toString(), SigningKey.text(key), Optional.empty(), Certificates.NEVER)
         : new Unproven(
             "node %s has an id with %d bits of proof of work, but this ring requires %d (kringle.security.id-work)"
                 .formatted(id, done, bits));

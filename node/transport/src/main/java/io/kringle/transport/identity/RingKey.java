@@ -135,20 +135,10 @@ public final class RingKey {
    * @param until when it expires
    * @param pem the node's certificate, then the ring's: the file that the node needs
    */
-  public record Admitted(
-      Id id, String name, BigInteger serial, Instant until, boolean isClient, String pem) {}
+  public record Admitted(Id id, String name, BigInteger serial, Instant until, String pem) {}
 
   /** Issues the certificate of a member, which may also run as a client. */
   public Admitted admit(Admission admission, Instant now) {
-    return issue(Certificates.NODE, admission, now);
-  }
-
-  /** Issues a certificate with which a node can only be a client. */
-  public Admitted admitClient(Admission admission, Instant now) {
-    return issue(Certificates.CLIENT + ":", admission, now);
-  }
-
-  private Admitted issue(String idPrefix, Admission admission, Instant now) {
     Id id = admission.keptId().orElseGet(() -> Id.random(new SecureRandom()));
     Instant until = now.plus(admission.validity());
     Stream<String> tags = admission.tags().stream().map(tag -> Certificates.TAG + tag);
@@ -161,7 +151,7 @@ public final class RingKey {
                 now.minus(SKEW),
                 until,
                 false,
-                Stream.concat(Stream.of(idPrefix + id), tags).toList(),
+                Stream.concat(Stream.of(Certificates.NODE + id), tags).toList(),
                 admission.hosts()),
             key);
     return new Admitted(
@@ -169,7 +159,6 @@ public final class RingKey {
         admission.name(),
         node.getSerialNumber(),
         until,
-        Certificates.isClient(node),
         Certificates.toPem(List.of(node, certificate)));
   }
 

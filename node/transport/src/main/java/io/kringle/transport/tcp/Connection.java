@@ -2,6 +2,7 @@ package io.kringle.transport.tcp;
 
 import io.kringle.codec.GoAway;
 import io.kringle.codec.LivenessReply;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links.SecureMessage;
@@ -188,6 +189,16 @@ final class Connection extends ByteToMessageDecoder {
     listener = listener.divertToSide(this);
   }
 
+  /** Returns the permissions of the peer, which never change on one connection. */
+  Grant grant() {
+    return handshake.tokens.grant();
+  }
+
+  /** Whether the peer was admitted with an access token that has since ended. */
+  boolean isTokenInvalid() {
+    return isHandshakeComplete() && handshake.tokens.isInvalid();
+  }
+
   /** Whether {@link SecureMessage}s may use this connection. */
   boolean isSecure() {
     return handshake.hasProved(hello().id());
@@ -239,7 +250,7 @@ final class Connection extends ByteToMessageDecoder {
       path.watch();
     }
     listener.opened(this);
-    if (wasVerifying) {
+    if (wasVerifying && handshake.side().isEmpty()) {
       channel().config().setAutoRead(true);
       Encryption.readAgain(channel());
     }
@@ -308,7 +319,7 @@ final class Connection extends ByteToMessageDecoder {
       } else if (message instanceof SecureMessage) {
         path.measure();
       }
-      listener.received(peer(), message);
+      listener.received(peer(), grant(), message);
     }
   }
 
@@ -424,6 +435,8 @@ final class Connection extends ByteToMessageDecoder {
     }
     if (phase == Phase.FAILED && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
       channel.close();
+    } else if (isTokenInvalid()) {
+      fail("its access token has expired or was revoked");
     } else if (isGreeting() && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
       handshake.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
       fail(end.reason());

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -34,7 +35,7 @@ interface ConnectionListener {
   void closed(Connection connection);
 
   /** Handles any message but a GoAway. */
-  void received(Peer from, Message message);
+  void received(Peer from, Grant grant, Message message);
 
   /** Finds paths to the peers that cannot be dialled. */
   interface PathFinder {

@@ -7,6 +7,8 @@ import io.kringle.codec.LivenessReply;
 import io.kringle.codec.RevocationsKnown;
 import io.kringle.codec.UnknownType;
 import io.kringle.codec.WireMessages;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -21,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,8 @@ import org.slf4j.LoggerFactory;
 final class Connections implements ConnectionListener {
   private static final Logger log = LoggerFactory.getLogger(Connections.class);
 
+  private static final int MAX_GRANTS = 16_384;
+
   final SideLinks sides;
   final ConnectionQuota quota;
   final DuplicateIdResolver duplicates;
@@ -41,6 +46,10 @@ final class Connections implements ConnectionListener {
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final DialBacks dialBacks;
   private final RefusalCache refusals = new RefusalCache();
+
+  /** The permissions with which each client has last connected. */
+  private final BoundedMap<Id, Grant> grants = BoundedMap.lru(MAX_GRANTS);
+
   private int dials;
   private boolean closed;
   private Runnable whenEmpty = () -> {};
@@ -49,7 +58,7 @@ final class Connections implements ConnectionListener {
     this.context = context;
     this.sockets = sockets;
     this.links = links;
-    this.sides = new SideLinks(context, sockets);
+    this.sides = new SideLinks(context, sockets, this::bind);
     this.quota = new ConnectionQuota(context.config(), connections, links::isIdle, links::retire);
     this.duplicates = new DuplicateIdResolver(context, links, quota);
     this.dialBacks = new DialBacks(context, sockets, this::reached);
@@ -169,13 +178,31 @@ final class Connections implements ConnectionListener {
 
   @Override
   public void opened(Connection connection) {
+    bind(connection);
+
     links.opened(connection);
     duplicates.onAlive(connection);
   }
 
+  /**
+   * Keeps an id to one grant at a time. When a client presents another token, its older connections
+   * close, and the node drops what it has begun for the client under the earlier token.
+   */
+  private void bind(Connection opened) {
+    Peer peer = opened.peer();
+    Grant before = peer.isClient() ? grants.put(peer.id(), opened.grant()) : null;
+    if (before != null && !before.equals(opened.grant())) {
+      Predicate<Connection> isOlder =
+          other -> other.peer().id().equals(peer.id()) && !other.grant().equals(opened.grant());
+      all().stream().filter(Connection::isOpen).filter(isOlder).forEach(links::retire);
+      sides.closeIf(isOlder);
+      context.inbound().unreachable(peer, "it has presented another access token");
+    }
+  }
+
   /** {@inheritDoc} Those that are not the transport's own go to the node. */
   @Override
-  public void received(Peer from, Message message) {
+  public void received(Peer from, Grant grant, Message message) {
     if (message instanceof LivenessProbe) {
       links.sendOwn(from, new LivenessReply());
     } else if (message instanceof LivenessReply) {
@@ -189,7 +216,7 @@ final class Connections implements ConnectionListener {
     } else if (message instanceof UnknownMessage unknown) {
       sentUnknown(from, unknown.number());
     } else {
-      context.inbound().received(from, message);
+      context.inbound().received(from, grant, message);
     }
   }
 

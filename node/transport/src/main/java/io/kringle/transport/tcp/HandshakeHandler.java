@@ -3,6 +3,7 @@ package io.kringle.transport.tcp;
 import io.kringle.codec.DuplicateRefused;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.transport.identity.AccessTokens.Verdict;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.tcp.handshake.Greeting;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -10,11 +11,13 @@ import io.kringle.transport.tcp.handshake.Greeting.Refusal;
 import io.kringle.transport.tcp.handshake.Handshake;
 import io.kringle.transport.tcp.handshake.HandshakeException;
 import io.kringle.transport.tcp.handshake.PeerProof;
+import io.kringle.transport.tcp.handshake.TokenExchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetAddress;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ final class HandshakeHandler {
   private final Optional<Id> wanted;
   private final int dial;
   private final PeerProof proof;
+  final TokenExchange tokens;
   private Optional<String> side = Optional.empty();
   private boolean hasGreeted;
   private boolean hasNamedRing;
@@ -50,6 +54,7 @@ final class HandshakeHandler {
     this.wanted = wanted;
     this.dial = dial;
     this.proof = new PeerProof(context.authenticator());
+    this.tokens = new TokenExchange(context.authenticator(), proof);
   }
 
   private Channel channel() {
@@ -85,6 +90,8 @@ final class HandshakeHandler {
     Optional<String> objection = proof.objection();
     if (objection.isPresent()) {
       refuse(new Refusal(true, objection.get()));
+    } else if (connection.isDialled() && proof.isClient() && !isTraversal()) {
+      refuse("a client answers at this address");
     } else if (connection.isDialled()) {
       sendHello();
     }
@@ -99,6 +106,7 @@ final class HandshakeHandler {
     hasGreeted = true;
     hasNamedRing = context.ring().ringId().isPresent();
     ByteBuf bytes = channel().alloc().buffer(Handshake.MAX_BYTES);
+    tokens.present().ifPresent(token -> Handshake.write(bytes, token));
     Handshake.write(bytes, greeting);
     channel().writeAndFlush(bytes, channel().voidPromise());
   }
@@ -107,7 +115,9 @@ final class HandshakeHandler {
   boolean read(ByteBuf in) {
     try {
       Optional<Greeting> greeting = Handshake.read(in);
-      greeting.ifPresent(this::greeted);
+      if (greeting.isPresent()) {
+        greeted(greeting.get());
+      }
       return greeting.isPresent();
     } catch (HandshakeException refused) {
       refuse(refused.refusal());
@@ -115,9 +125,16 @@ final class HandshakeHandler {
     }
   }
 
-  private void greeted(Greeting greeting) {
+  private void greeted(Greeting greeting) throws HandshakeException {
     if (greeting instanceof Hello hello) {
       introduced(hello);
+    } else if (greeting instanceof Greeting.Token token) {
+      tokens.receive(token);
+    } else if (greeting instanceof Greeting.TokenRejected rejection) {
+      // The owner of the token decides whether the node ends: the token may have been replaced.
+      tokens.rejected(rejection.reason());
+      fail(new ConnectionEnd.Broken("refused by the other side: " + rejection.reason()));
+      channel().close();
     } else if (greeting instanceof Greeting.SideHello request && connection.isDialled()) {
       refuse("unexpected greeting: a side connection of '" + request.protocol() + "'");
     } else if (greeting instanceof Greeting.SideHello request) {
@@ -135,7 +152,7 @@ final class HandshakeHandler {
   }
 
   private void introduced(Hello hello) {
-    Optional<String> objection = proof.objection();
+    Optional<String> objection = proof.objection(hello);
     if (objection.isPresent()) {
       refuse(new Refusal(true, objection.get()));
     } else if (!connection.isDialled() && context.isOwn(hello)) {
@@ -168,6 +185,44 @@ final class HandshakeHandler {
       refuse(refused.refusal());
       return;
     }
+    if (proof.isClient()) {
+      verifyToken(hello);
+    } else {
+      verifyNode(hello);
+    }
+  }
+
+  /** Reads nothing until the token is accepted, so a stranger can fill no buffer. */
+  private void verifyToken(Hello hello) {
+    Optional<InetAddress> from = connection.otherEnd();
+    if (from.isEmpty()) {
+      refuse("the connection is closed");
+      return;
+    }
+    connection.beginVerification();
+    channel().pipeline().addFirst(new NoReads());
+    tokens
+        .verify(hello.id(), from.get())
+        .thenAcceptAsync(verdict -> tokenVerified(hello, verdict), context.loop());
+  }
+
+  private void tokenVerified(Hello hello, Verdict verdict) {
+    if (!connection.isVerifying()) {
+      return;
+    }
+    if (verdict instanceof Verdict.Accepted accepted) {
+      tokens.accept(accepted.grant());
+      channel().pipeline().remove(NoReads.class);
+      verifyNode(hello);
+    } else if (verdict instanceof Verdict.Rejected rejected) {
+      sendRefusal(new Greeting.TokenRejected(rejected.reason()));
+      fail(new ConnectionEnd.Refused(rejected.reason()));
+    } else if (verdict instanceof Verdict.Deferred deferred) {
+      refuse(deferred.reason());
+    }
+  }
+
+  private void verifyNode(Hello hello) {
     if (connection.listener().beginVerification(connection, hello)) {
       connection.beginVerification();
     } else {

@@ -1,9 +1,11 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links;
+import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -41,6 +43,15 @@ final class OpenLinks implements Links {
   @Override
   public Optional<Link> to(Id peer) {
     return links.current(peer).map(OpenLinks::describe);
+  }
+
+  @Override
+  public Grant grant(Peer peer) {
+    if (!peer.isClient() || peer.id().equals(context.self().id())) {
+      return Grant.OPEN;
+    }
+    Grant unconnected = context.authenticator().mode().requiresProof() ? Grant.NOTHING : Grant.OPEN;
+    return links.current(peer.id()).map(Connection::grant).orElse(unconnected);
   }
 
   @Override

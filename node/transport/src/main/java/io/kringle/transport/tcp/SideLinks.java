@@ -1,13 +1,12 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class SideLinks implements ConnectionListener {
   private final TransportContext context;
   private final Sockets sockets;
+  private final Consumer<Connection> onOpen;
 
   /** The connections whose channels are still on this event loop. */
   private final Set<Connection> greeting = new LinkedHashSet<>();
@@ -53,7 +54,9 @@ final class SideLinks implements ConnectionListener {
       Supplier<ChannelHandler> handler,
       CompletableFuture<Channel> opened) {}
 
-  SideLinks(TransportContext context, Sockets sockets) {
+  /** {@code onOpen} sees each connection before it leaves this event loop. */
+  SideLinks(TransportContext context, Sockets sockets, Consumer<Connection> onOpen) {
+    this.onOpen = onOpen;
     this.context = context;
     this.sockets = sockets;
   }
@@ -98,8 +101,14 @@ final class SideLinks implements ConnectionListener {
     closed(connection);
   }
 
+  /** {@inheritDoc} If too many wait for the verification of a token, the oldest is refused. */
   @Override
   public void accepted(Connection connection) {
+    List<Connection> waiting =
+        greeting.stream().filter(each -> each.isVerifying() && !each.isDialled()).toList();
+    if (waiting.size() >= context.config().limits().maxHandshakes()) {
+      waiting.get(0).handshake.refuse("too many handshakes are pending");
+    }
     greeting.add(connection);
   }
 
@@ -147,7 +156,9 @@ final class SideLinks implements ConnectionListener {
       return;
     }
     greeting.remove(connection);
+    onOpen.accept(connection);
     Channel channel = connection.channel();
+    channel.attr(SideConnections.GRANT).set(connection.grant());
     channel
         .closeFuture()
         .addListener(
@@ -182,12 +193,6 @@ final class SideLinks implements ConnectionListener {
     target.register(moved);
   }
 
-  /** Drops the read requests that decoders make while they wait for more bytes. */
-  private static final class NoReads extends ChannelOutboundHandlerAdapter {
-    @Override
-    public void read(ChannelHandlerContext ctx) {}
-  }
-
   @Override
   public void closed(Connection connection) {
     Slot slot = greeting.remove(connection) ? slots.remove(connection) : null;
@@ -201,10 +206,18 @@ final class SideLinks implements ConnectionListener {
     long now = System.nanoTime();
     List.copyOf(greeting).forEach(connection -> connection.tick(now));
     for (Connection connection : slots.keySet()) {
-      if (connection.handshake.isCertificateInvalid()) {
+      if (connection.handshake.isCertificateInvalid() || connection.isTokenInvalid()) {
         connection.channel().close();
       }
     }
+  }
+
+  /** Closes the open connections that meet a condition. */
+  void closeIf(Predicate<Connection> which) {
+    slots.keySet().stream()
+        .filter(Connection::isHandshakeComplete)
+        .filter(which)
+        .forEach(open -> open.channel().close());
   }
 
   void close() {
@@ -235,7 +248,7 @@ final class SideLinks implements ConnectionListener {
   }
 
   @Override
-  public void received(Peer from, Message message) {
+  public void received(Peer from, Grant grant, Message message) {
     throw new IllegalStateException("a side connection carries no messages");
   }
 }

@@ -66,8 +66,7 @@ class CredentialsTest {
                 "oven-1",
                 node.publicText(),
                 Optional.of(ring.certificate()),
-                NOW.plus(Duration.ofDays(90)),
-                false));
+                NOW.plus(Duration.ofDays(90))));
   }
 
   @Test
@@ -215,33 +214,16 @@ class CredentialsTest {
   }
 
   @Test
-  void aClientsCertificateProvesItsIdAndRole() {
-    Admission admission =
-        new Admission(
-            node.publicHalf(),
-            Optional.of(Id.MAX),
-            "app",
-            Duration.ofDays(1),
-            List.of(),
-            List.of("localhost"));
-    Credentials client = Credentials.admitted(node, ring.admitClient(admission, NOW).pem());
+  void aClientsKeyProvesOnlyAnIdThatNoMemberDerivesFromIt() {
+    Credentials client = Credentials.ofClient(node, ring.certificatePem());
 
-    assertThat(client.id()).isEqualTo(Id.MAX);
-    assertThat(check(client, client, NOW))
-        .isInstanceOfSatisfying(Proven.class, proven -> assertThat(proven.isClient()).isTrue());
+    assertThat(client.id()).isNotEqualTo(node.id());
+    assertThat(check(client, client, NOW)).isEqualTo(new CertificateVerdict.ClientKey(client.id()));
   }
 
   @Test
-  void externalCertificateMarksClientByUri() {
-    X509Certificate byHost = withUris("kringle:node:client");
-    assertThat(Certificates.isClient(byHost)).isTrue();
-    assertThat(Certificates.admittedId(byHost))
-        .isPresent()
-        .isEqualTo(Certificates.admittedId(withUris()));
-    assertThat(Certificates.isClient(withUris())).isFalse();
-    assertThat(Certificates.admittedId(withUris("kringle:node:" + Id.MAX, "kringle:node:client")))
-        .isEmpty();
-    assertThat(Certificates.admittedId(withUris("kringle:node:clients"))).isEmpty();
+  void aMalformedIdInACertificateAdmitsNobody() {
+    assertThat(Certificates.admittedId(withUris("kringle:node:client"))).isEmpty();
   }
 
   private X509Certificate withUris(String... uris) {

@@ -65,6 +65,22 @@ public sealed interface Greeting {
   record SideHello(Hello hello, String protocol) implements Greeting {}
 
   /**
+   * Precedes the hello of a client that has an access token. It is sent only inside TLS.
+   *
+   * @param text the token for a member, or a proof of it for another client
+   */
+  record Token(String text) implements Greeting {
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+      return "an access token";
+    }
+  }
+
+  /** Refuses a client whose token is malformed, unknown, revoked or expired. */
+  record TokenRejected(String reason) implements Greeting {}
+
+  /**
    * Refuses the connection.
    *
    * @param permanent whether a retry is useless

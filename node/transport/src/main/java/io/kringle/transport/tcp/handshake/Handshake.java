@@ -21,7 +21,8 @@ import java.util.Optional;
  * side hello: protocol length 1, protocol (UTF-8), hello
  * refusal, permanent refusal: reason (UTF-8)
  * other ring: ring 20, provisional 1, reason (UTF-8)
- * duplicate: reason (UTF-8)
+ * duplicate, token rejected: reason (UTF-8)
+ * token: text (UTF-8)
  * unreachable: certain 1, reason (UTF-8)
  * </pre>
  */
@@ -54,6 +55,9 @@ public final class Handshake {
   private static final int DUPLICATE = 6;
   private static final int UNREACHABLE = 7;
   private static final int SIDE_HELLO = 8;
+
+  private static final int TOKEN = 16;
+  private static final int TOKEN_REJECTED = 17;
   private static final int MAX_REASON = 320;
 
   private Handshake() {}
@@ -75,6 +79,10 @@ public final class Handshake {
           .ring()
           .ifPresent(it -> out.writeBytes(it.id().toBytes()).writeBoolean(it.provisional()));
       writeReason(out, refusal.reason());
+    } else if (greeting instanceof Greeting.Token token) {
+      writeReason(out.writeByte(TOKEN).writeShort(0), token.text());
+    } else if (greeting instanceof Greeting.TokenRejected refused) {
+      writeReason(out.writeByte(TOKEN_REJECTED).writeShort(0), refused.reason());
     } else if (greeting instanceof Greeting.InUse refused) {
       writeReason(out.writeByte(DUPLICATE).writeShort(0), refused.reason());
     } else if (greeting instanceof Greeting.Unreachable refused) {
@@ -131,6 +139,8 @@ public final class Handshake {
           String protocol = readReason(in.readSlice(in.readUnsignedByte()));
           yield new Greeting.SideHello(readHello(false, in), protocol);
         }
+        case TOKEN -> new Greeting.Token(readReason(in));
+        case TOKEN_REJECTED -> new Greeting.TokenRejected(readReason(in));
         case DUPLICATE -> new Greeting.InUse(readReason(in));
         case UNREACHABLE -> new Greeting.Unreachable(in.readBoolean(), readReason(in));
         case OTHER_RING ->

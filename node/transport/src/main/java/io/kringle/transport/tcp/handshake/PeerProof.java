@@ -4,6 +4,7 @@ import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict;
+import io.kringle.transport.identity.CertificateVerdict.ClientKey;
 import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
 import io.kringle.transport.identity.PeerAuthenticator;
@@ -27,6 +28,10 @@ public final class PeerProof {
           "rejected an unencrypted connection: in a public ring each node must prove"
               + " its id (kringle.security.mode = public)");
 
+  static final String NO_TOKEN =
+      "a client of this ring needs an access token (kringle.token or kringle.token-file) and the"
+          + " ring's certificate (kringle.security.issuers)";
+
   private final PeerAuthenticator authenticator;
   private final int generation;
   private CertificateVerdict verdict;
@@ -42,26 +47,39 @@ public final class PeerProof {
     verdict = authenticator.check(channel.pipeline().get(SslHandler.class).engine().getSession());
   }
 
-  /** The id of the other side, if it is authenticated. */
+  /** The id of the other side, if its certificate authenticates it. A client's key does not. */
   public Optional<Id> provenId() {
     return verdict instanceof Proven proven ? Optional.of(proven.id()) : Optional.empty();
   }
 
   /** Whether the other side has proved that it has this id. */
   public boolean proves(Id id) {
-    return verdict instanceof Proven proven && authenticator.proves(proven, id);
+    return (verdict instanceof ClientKey client && client.id().equals(id))
+        || (verdict instanceof Proven proven && authenticator.proves(proven, id));
   }
 
-  /** Whether the other side has presented a client's certificate. */
+  /** Whether the other side has only a key of its own, and must present an access token. */
   public boolean isClient() {
-    return verdict instanceof Proven proven && proven.isClient();
+    return verdict instanceof ClientKey;
   }
 
   /** Returns why the peer must be refused, if authentication is required and has failed. */
   public Optional<String> objection() {
     return isRequired() && verdict instanceof Unproven unproven
-        ? Optional.of(Handshake.printable(unproven.reason()))
+        ? Optional.of(Handshake.printable(unproven.reason() + advice(unproven)))
         : Optional.empty();
+  }
+
+  private String advice(Unproven unproven) {
+    return unproven.reason().contains("another ring") && authenticator.credentials().isClient()
+        ? "; check kringle.seeds and the ring's certificate (kringle.security.issuers)"
+        : "";
+  }
+
+  /** Like {@link #objection()}, with advice for the kind of node that has sent this hello. */
+  public Optional<String> objection(Hello hello) {
+    boolean lacksToken = verdict.equals(NOT_ADMITTED) && hello.advertised().isClient();
+    return objection().map(reason -> lacksToken ? NO_TOKEN : reason);
   }
 
   /**
@@ -75,11 +93,16 @@ public final class PeerProof {
           "the peer claims to be node %s, but its certificate '%s' belongs to node %s"
               .formatted(hello.id(), proven.name(), proven.id()));
     }
+    if (verdict instanceof ClientKey client && !client.id().equals(hello.id())) {
+      throw HandshakeException.permanent(
+          "the client claims to be node %s, but its key gives it the id %s"
+              .formatted(hello.id(), client.id()));
+    }
     boolean mustBeClient = isClient() || hello.advertised().isClient();
     if (mustBeClient && !hello.advertised().equals(Endpoint.ofClient(hello.id()))) {
       throw HandshakeException.permanent(
           isClient()
-              ? "node %s has a client's certificate and cannot be a member: start it with --client"
+              ? "node %s has only an access token and cannot be a member: start it with --client"
                   .formatted(hello.id().brief())
               : "client %s advertises the address of another client".formatted(hello.id().brief()));
     }

@@ -1,6 +1,5 @@
-package io.kringle.http;
+package io.kringle.auth;
 
-import io.kringle.auth.Tokens;
 import io.kringle.common.io.ClientNetwork;
 import io.kringle.spi.FrontendContext;
 import java.net.InetAddress;
@@ -9,12 +8,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes failed authentications to the audit log. Anyone can cause them, so their rate is limited,
  * and the next line counts those that were omitted. Thread-safe.
  */
 public final class AuthFailureLog {
+  private static final Logger AUDIT = LoggerFactory.getLogger("io.kringle.audit");
+
   static final Duration WINDOW = Duration.ofMinutes(1);
   static final int MAX_LINES = 100;
 
@@ -33,7 +36,8 @@ public final class AuthFailureLog {
   private long windowBegin;
   private long omitted;
 
-  AuthFailureLog(LongSupplier nanos, Consumer<String> log) {
+  /** Creates a log that passes its lines to {@code log}. */
+  public AuthFailureLog(LongSupplier nanos, Consumer<String> log) {
     this.nanos = nanos;
     this.log = log;
     windowBegin = nanos.getAsLong();
@@ -41,8 +45,11 @@ public final class AuthFailureLog {
 
   /** Returns the instance that all front ends of a node share. */
   public static AuthFailureLog of(FrontendContext context) {
-    return context.shared(
-        AuthFailureLog.class, () -> new AuthFailureLog(System::nanoTime, AuditLog::write));
+    return context.shared(AuthFailureLog.class, AuthFailureLog::create);
+  }
+
+  static AuthFailureLog create() {
+    return new AuthFailureLog(System::nanoTime, line -> AUDIT.info("{}", line));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.kringle.http;
+package io.kringle.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

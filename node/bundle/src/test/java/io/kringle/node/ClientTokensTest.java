@@ -1,0 +1,108 @@
+package io.kringle.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.PeerChannel;
+import io.kringle.common.access.Role;
+import io.kringle.testkit.Await;
+import io.kringle.transport.identity.RingKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Admits real clients by access token. */
+class ClientTokensTest {
+  @TempDir static Path directory;
+  private static SecuredRing ring;
+
+  @BeforeAll
+  static void start() {
+    ring = new SecuredRing(directory, 1);
+  }
+
+  @AfterAll
+  static void stop() {
+    ring.close();
+  }
+
+  @Test
+  void revocationEndsEveryProcessOfATokenExceptThoseThatHaveReplacedIt() throws IOException {
+    String token = ring.token(Role.ADMIN);
+    Path file = Files.writeString(directory.resolve("token"), token + "\n");
+    try (Kringle first = ring.client(token).startAndWait();
+        Kringle second = ring.client(token).startAndWait();
+        Kringle rotated = ring.client("").tokenFile(file).startAndWait()) {
+      assertThat(List.of(first.id(), second.id(), rotated.id())).doesNotHaveDuplicates();
+      rotated.peers().onRequest(request -> request.sender().getBytes(UTF_8));
+      PeerChannel channel = Await.join(first.peers().connect(rotated.id()));
+      assertThat(Await.join(channel.request(new byte[0], Await.LIMIT)))
+          .asString(UTF_8)
+          .isEqualTo(first.id());
+
+      Files.writeString(file, ring.token(Role.ADMIN));
+      ring.revoke(token);
+
+      for (Kringle client : List.of(first, second)) {
+        assertThatThrownBy(() -> Await.join(client.ended())).hasMessageContaining("was revoked");
+        assertThatThrownBy(() -> Await.join(client.store().get("key")))
+            .hasMessageContaining("was revoked");
+        assertThat(Await.join(client.health()).problems())
+            .singleElement()
+            .asString()
+            .contains("was revoked");
+      }
+      assertThat(Await.join(rotated.store().increment("rotated", 1))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aTokenOfAnotherRingFailsTheStart() {
+    assertThatThrownBy(ring.client("kringle_0123456789abcdef_" + "s".repeat(43))::startAndWait)
+        .hasMessageContainingAll("0123456789abcdef belongs to another ring", "kringle token create")
+        .hasMessageNotContaining("sss");
+  }
+
+  @Test
+  void aMissingTokenFailsTheStart() {
+    assertThatThrownBy(Kringle.builder().client().seeds(ring.seed())::startAndWait)
+        .hasMessageContainingAll("needs an access token", "kringle.security.issuers");
+  }
+
+  /** An unverified seed counts as silent, so each start waits for its timeout. */
+  @Test
+  @Tag("long")
+  void aSeedThatTheRingCertificateDoesNotVerifyFailsTheStart() throws IOException {
+    Path foreign =
+        Files.writeString(
+            directory.resolve("other.crt"),
+            RingKey.create("other", Instant.now()).certificatePem());
+    KringleBuilder client = ring.client(ring.token(Role.READ)).set("start-timeout", "8s");
+
+    assertThatThrownBy(client.ringCertificate(foreign)::startAndWait)
+        .hasMessageContainingAll("belongs to another ring", "kringle.security.issuers");
+    try (Kringle open = Kringle.builder().startAndWait()) {
+      assertThatThrownBy(client.seeds(open.endpoint())::startAndWait)
+          .hasMessageContaining("would not enforce the access token");
+    }
+  }
+
+  @Test
+  void settingsDoNotShowTheToken() {
+    String token = ring.token(Role.READ);
+
+    assertThat(ring.client(token).settings())
+        .anyMatch(line -> line.startsWith("kringle.token = \"***\""))
+        .noneMatch(line -> line.contains(token));
+  }
+}

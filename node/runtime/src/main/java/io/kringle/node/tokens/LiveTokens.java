@@ -1,0 +1,27 @@
+package io.kringle.node.tokens;
+
+import io.kringle.auth.Claim;
+import io.kringle.auth.TokenService;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.NodeContext;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Implements {@link TokenService} for the front ends of a running node. */
+public record LiveTokens(NodeContext context) implements TokenService, FeatureRuntime {
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(TokenService.class, this);
+  }
+
+  @Override
+  public boolean isClient() {
+    return !context.memberOnly().isAllowed();
+  }
+
+  @Override
+  public CompletionStage<Optional<byte[]>> verify(Claim claim) {
+    return context.calls().ask((stack, done) -> TokenLookup.verify(stack, claim, done));
+  }
+}

@@ -1,0 +1,104 @@
+package io.kringle.node.tokens;
+
+import io.kringle.auth.Authenticator;
+import io.kringle.auth.Claim;
+import io.kringle.auth.ClientAuthenticator;
+import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.ring.Id;
+import io.kringle.transport.identity.AccessTokens;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Presents and verifies access tokens for the transport of one instance of a node. A node that has
+ * a token accepts only proofs, and any other node only tokens.
+ */
+public final class PeerTokens implements AccessTokens {
+  private final Id self;
+  private final Supplier<Optional<String>> own;
+  private final BiConsumer<String, String> onRejected;
+  private final ClientAuthenticator clients;
+
+  /**
+   * Creates the tokens of an instance.
+   *
+   * @param own supplies the node's present token, if it has one
+   * @param onRejected receives a token of this node that a member has rejected, and the reason
+   */
+  public PeerTokens(
+      Id self,
+      Supplier<Optional<String>> own,
+      Mailbox node,
+      BiConsumer<String, String> onRejected) {
+    this.self = self;
+    this.own = own;
+    this.onRejected = onRejected;
+    clients = new ClientAuthenticator(claim -> lookUp(node, claim), System::nanoTime);
+  }
+
+  /** Bypasses the queue of calls, so that a busy application does not keep clients out. */
+  private static CompletionStage<Optional<byte[]>> lookUp(Mailbox node, Claim claim) {
+    CompletableFuture<Optional<byte[]>> found = new CompletableFuture<>();
+    node.tell(
+        stack ->
+            TokenLookup.verify(
+                stack,
+                claim,
+                result -> {
+                  if (result instanceof Result.Ok<Optional<byte[]>> ok) {
+                    found.complete(ok.value());
+                  } else if (result instanceof Result.Failed<Optional<byte[]>> failed) {
+                    found.completeExceptionally(ApiFailures.of(failed.failure()));
+                  }
+                }));
+    return found;
+  }
+
+  @Override
+  public Optional<String> present(boolean toMember) {
+    return toMember
+        ? own.get()
+        : own.get().flatMap(Claim::ofToken).map(claim -> claim.proofOf(self.toString()).text());
+  }
+
+  @Override
+  public CompletionStage<Verdict> verify(String presented, Id client, InetAddress from) {
+    CompletionStage<Authenticator.Verdict> verdict =
+        own.get().isPresent()
+            ? clients.authenticateProof(presented, client.toString(), from)
+            : clients.authenticateToken(presented, from);
+    return verdict.thenApply(PeerTokens::translate);
+  }
+
+  private static Verdict translate(Authenticator.Verdict verdict) {
+    if (verdict instanceof Authenticator.Verdict.Accepted accepted) {
+      return new Verdict.Accepted(accepted.grant());
+    }
+    String reason = verdict.failure().orElseThrow();
+    return verdict instanceof Authenticator.Verdict.Rejected
+        ? new Verdict.Rejected(reason)
+        : new Verdict.Deferred(reason);
+  }
+
+  @Override
+  public boolean isValid(Grant grant) {
+    return clients.isValid(grant);
+  }
+
+  /** Checks the tokens of the connected clients. Must be called about once a second. */
+  public void recheck() {
+    clients.recheck();
+  }
+
+  @Override
+  public void rejected(String presented, String reason) {
+    onRejected.accept(presented, reason);
+  }
+}

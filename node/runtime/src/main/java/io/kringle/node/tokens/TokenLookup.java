@@ -1,0 +1,79 @@
+package io.kringle.node.tokens;
+
+import io.kringle.auth.Claim;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.tokens.TokenMessage.TokenVerified;
+import io.kringle.node.tokens.TokenMessage.VerifyToken;
+import io.kringle.replication.Versioned;
+import io.kringle.ring.Message;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Responder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Verifies claims of access tokens: a member reads the token, and a client asks a member. Only a
+ * linearizable read says that a token is absent, so an outage is a failure, never a rejection.
+ * Called in steps of the node.
+ */
+public final class TokenLookup {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private TokenLookup() {}
+
+  /** Makes a node respond to the requests of clients. */
+  public static void serve(ProtocolStack stack) {
+    stack
+        .routing()
+        .onDeliver(
+            VerifyToken.class,
+            (delivery, request, responder) -> respond(stack, request, responder));
+  }
+
+  private static void respond(ProtocolStack stack, VerifyToken request, Responder responder) {
+    Optional<Claim> claim = Claim.parse(request.claim());
+    if (claim.isEmpty() || !stack.ring().ownsArc()) {
+      responder.fail(Failure.Kind.REFUSED, "the claim is malformed, or this node is not a member");
+      return;
+    }
+    verify(
+        stack,
+        claim.get(),
+        result -> responder.complete(result.map(token -> new TokenVerified(token.map(Bytes::of)))));
+  }
+
+  /** Implements {@link io.kringle.auth.TokenService#verify}. */
+  static void verify(ProtocolStack stack, Claim claim, Consumer<Result<Optional<byte[]>>> done) {
+    if (!stack.ring().isActive()) {
+      done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the node is not part of a ring"));
+    } else if (stack.ring().ownsArc()) {
+      stack
+          .records()
+          .read(
+              claim.key(), TIMEOUT, read -> done.accept(read.map(found -> disclose(claim, found))));
+    } else {
+      // The owner of the client's own id is the member to which it is connected anyway.
+      stack
+          .routing()
+          .ask(
+              stack.ring().self().id(),
+              new VerifyToken(claim.text()),
+              AskOptions.within(TIMEOUT),
+              reply -> done.accept(reply.then(TokenLookup::token)));
+    }
+  }
+
+  private static Optional<byte[]> disclose(Claim claim, Versioned record) {
+    return record.value().map(Bytes::array).flatMap(claim::disclose);
+  }
+
+  private static Result<Optional<byte[]>> token(Message reply) {
+    return reply instanceof TokenVerified verified
+        ? Result.ok(verified.token().map(Bytes::array))
+        : Result.failed(Failure.Kind.UNAVAILABLE, "the member has sent a wrong response");
+  }
+}
