@@ -45,13 +45,11 @@ class TopicThroughKillsTest {
         for (String name : NAMES) {
           readers.put(name, TopicReader.start(ring.web(name), TOPIC));
         }
-        TopicWriters writers = new TopicWriters(ring.bases(), TOPIC, MESSAGES);
+        TopicWriters writers = new TopicWriters(ring.bases(), TOPIC);
         List<String> victims = rootAndAnother(ring);
 
         long begin = System.nanoTime();
-        CompletableFuture<Void> publishing = writers.start(PUBLISHERS);
-        killAndStart(ring, victims, writers);
-        Await.join(publishing);
+        publishThroughKills(ring, victims, writers);
         long published = seconds(begin);
 
         long last = new TreeSet<>(writers.acknowledged().keySet()).last();
@@ -99,16 +97,25 @@ class TopicThroughKillsTest {
     return List.of(root, another);
   }
 
-  private static void killAndStart(ProcessRing ring, List<String> victims, TopicWriters writers) {
-    awaitPublished(writers, MESSAGES / 5);
+  /** Publishes in rounds, so that messages remain for each kill however long a restart takes. */
+  private static void publishThroughKills(
+      ProcessRing ring, List<String> victims, TopicWriters writers) {
+    CompletableFuture<Void> first = writers.start(PUBLISHERS, 5 * MESSAGES / 10);
+    awaitPublished(writers, 2 * MESSAGES / 10);
     ring.node(victims.get(0)).kill();
-    // It goes on without that root.
-    awaitPublished(writers, 2 * MESSAGES / 5);
+    // Publishing continues without the root.
+    awaitPublished(writers, 4 * MESSAGES / 10);
     ring.startAll(victims.subList(0, 1));
-    awaitPublished(writers, 3 * MESSAGES / 5);
-    // Where those two were a majority, it goes on when one of them is back.
+    Await.join(first);
+
+    CompletableFuture<Void> second = writers.start(PUBLISHERS, 9 * MESSAGES / 10);
+    awaitPublished(writers, 6 * MESSAGES / 10);
+    // If the two were a majority, publishing continues when one of them is back.
     Processes.killAtOnce(victims.stream().map(ring::node).toList());
     ring.startAll(victims);
+    Await.join(second);
+
+    Await.join(writers.start(PUBLISHERS, MESSAGES));
   }
 
   private static void awaitPublished(TopicWriters writers, int many) {

@@ -39,7 +39,6 @@ final class TopicWriters {
           .build();
 
   private final List<URI> nodes;
-  private final int wanted;
   private final AtomicInteger texts = new AtomicInteger();
   private final Map<Long, String> acknowledged = new ConcurrentHashMap<>();
   private final Set<String> unknown = ConcurrentHashMap.newKeySet();
@@ -48,23 +47,22 @@ final class TopicWriters {
    * Publishers that have published nothing.
    *
    * @param nodes the bases of their URLs
-   * @param wanted so many acknowledged messages are enough
    */
-  TopicWriters(List<String> nodes, String topic, int wanted) {
+  TopicWriters(List<String> nodes, String topic) {
     this.nodes = nodes.stream().map(base -> URI.create(base + "/v1/topics/" + topic)).toList();
-    this.wanted = wanted;
   }
 
   /**
    * Starts so many publishers.
    *
+   * @param wanted the total number of acknowledged messages at which they stop
    * @return completes when enough is acknowledged and nothing is under way any more
    */
-  CompletableFuture<Void> start(int publishers) {
+  CompletableFuture<Void> start(int publishers, int wanted) {
     CompletableFuture<?>[] all = new CompletableFuture<?>[publishers];
     for (int i = 0; i < publishers; i++) {
       all[i] = new CompletableFuture<>();
-      new Publisher(i % nodes.size(), all[i]).next();
+      new Publisher(i % nodes.size(), wanted, all[i]).next();
     }
     return CompletableFuture.allOf(all);
   }
@@ -80,11 +78,13 @@ final class TopicWriters {
   }
 
   private final class Publisher {
+    private final int wanted;
     private final CompletableFuture<?> ended;
     private int node;
 
-    Publisher(int node, CompletableFuture<?> ended) {
+    Publisher(int node, int wanted, CompletableFuture<?> ended) {
       this.node = node;
+      this.wanted = wanted;
       this.ended = ended;
     }
 
