@@ -111,6 +111,8 @@ class TaskCommandTest {
             "read body; case $body in stubborn) trap '' TERM;; esac; echo $$ >> "
                 + directory
                 + "/$body; while [ $body != good ]; do sleep 1; done");
+    // On a busy machine, the command can time out before it has written its process id.
+    Files.createFile(directory.resolve("late"));
     String late =
         add("ending", "late\n", TaskOptions.DEFAULT.maxAttempts(1).timeout("1s").priority(0));
     assertThat(await("ending", late, TaskState.DEAD).reason()).contains("timed out after 1000 ms");
@@ -122,11 +124,12 @@ class TaskCommandTest {
     // Its timeout is shorter than the time for which the stubborn command keeps the only slot.
     TaskOptions brief = TaskOptions.DEFAULT.maxAttempts(1).timeout("4s");
     await("ending", add("ending", "good\n", brief), TaskState.DONE);
-    for (String name : List.of("late", "stubborn")) {
-      List<String> shells = Files.readAllLines(directory.resolve(name));
-      assertThat(shells).hasSize(1);
-      assertThat(ProcessHandle.of(Long.parseLong(shells.get(0)))).isEmpty();
-    }
+    List<String> shells = new ArrayList<>(Files.readAllLines(directory.resolve("stubborn")));
+    assertThat(shells).hasSize(1);
+    shells.addAll(Files.readAllLines(directory.resolve("late")));
+    assertThat(shells)
+        .hasSizeLessThanOrEqualTo(2)
+        .allMatch(shell -> ProcessHandle.of(Long.parseLong(shell)).isEmpty());
     assertThat(Files.readString(log)).contains("a command was terminated");
   }
 
