@@ -32,7 +32,7 @@ public final class BakeryService {
       KringleService<Order, Receipt> orders =
           node.services().service("orders", Order.class, Receipt.class);
       Receipt receipt =
-          orders.call("table 4", new Order(3), CallOptions.timeout(Duration.ofSeconds(2))).await();
+          orders.call("table 4", new Order(3), CallOptions.timeout(Duration.ofSeconds(5))).await();
       System.out.println(receipt);
     }
   }

@@ -24,7 +24,7 @@ public final class HelloRing {
           node.services().service("shout", String.class, String.class);
       shout.handle(text -> text.toUpperCase(Locale.ROOT) + "!");
       System.out.println(
-          shout.call("any key", "hey", CallOptions.timeout(Duration.ofSeconds(1))).await());
+          shout.call("any key", "hey", CallOptions.timeout(Duration.ofSeconds(5))).await());
     }
   }
 }

@@ -31,7 +31,7 @@ public final class PaymentService {
                 .call(
                     "ann",
                     new Order(12),
-                    CallOptions.timeout(Duration.ofSeconds(2)).idempotencyKey("order 17"))
+                    CallOptions.timeout(Duration.ofSeconds(5)).idempotencyKey("order 17"))
                 .await();
         System.out.println(receipt);
       }

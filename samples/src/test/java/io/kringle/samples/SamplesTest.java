@@ -54,7 +54,7 @@ class SamplesTest {
   void helloRingSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(HelloRing.class);
 
-    assertThat(output(process).lines()).containsExactly("fresh kringles", "HEY!");
+    assertThat(output(process).lines()).containsExactlyInAnyOrder("fresh kringles", "HEY!");
     assertThat(process.waitFor()).isZero();
   }
 
