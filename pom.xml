@@ -157,6 +157,8 @@
     <test.forks>2</test.forks>
     <!-- Tests of this tag run with the profile thorough only. -->
     <test.excluded>long</test.excluded>
+    <!-- Short, so that a change that makes a test hang is reported soon. -->
+    <test.timeout>90 s</test.timeout>
     <!-- Which classes of tests run at all: the profile another-jdk. -->
     <test.included>**/*.java</test.included>
   </properties>
@@ -752,7 +754,7 @@
           <properties>
             <!-- On a thread of its own, a test that hangs is named with its stack even if it ignores interrupts. -->
             <configurationParameters>
-              junit.jupiter.execution.timeout.default = 10 m
+              junit.jupiter.execution.timeout.default = ${test.timeout}
               junit.jupiter.execution.timeout.mode = disabled_on_debug
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               jqwik.reporting.onlyFailures = true
@@ -874,6 +876,7 @@
       <id>thorough</id>
       <properties>
         <test.excluded/>
+        <test.timeout>10 m</test.timeout>
         <errorprone.skip>false</errorprone.skip>
       </properties>
     </profile>
@@ -884,6 +887,7 @@
     <profile>
       <id>another-jdk</id>
       <properties>
+        <test.timeout>10 m</test.timeout>
         <test.included>
           io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
           io/kringle/storage/**, io/kringle/auth/**, io/kringle/http/server/**, **/runtime/disk/**, **/runtime/net/**,
