@@ -120,6 +120,34 @@ class AdmissionControllerTest {
   }
 
   @Test
+  void eachRequestReleasesItsThreadExactlyOnce() {
+    List<AdmissionController.Permit> permits = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      admission.enter(
+          new AdmissionController.Request(
+              "one thread",
+              List.of(),
+              1,
+              10_000,
+              0,
+              1,
+              false,
+              permits::add,
+              refusal -> refusals.put(refusals.size(), refusal)));
+    }
+    assertThat(permits).hasSize(1);
+
+    permits.get(0).releaseThread();
+    assertThat(permits).hasSize(2);
+    permits.get(0).releaseThread();
+    permits.get(0).release();
+    assertThat(permits).hasSize(2);
+    permits.get(1).release();
+    assertThat(permits).hasSize(3);
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
   void refusesRequestImmediatelyIfExpectedWaitIsTooLong() {
     enter(0, 1, ResourceRequest.cpu(1));
     endOne();
