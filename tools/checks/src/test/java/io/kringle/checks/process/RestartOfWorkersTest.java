@@ -24,11 +24,13 @@ final class RestartOfWorkersTest {
   private static final List<String> NAMES =
       List.of("a", "b", "c", "d", "e").subList(0, TestSize.of(3, 5));
 
+  private static final long WORKER_LEASE_MILLIS = 4_000;
+
   /**
    * Half of the time that a queue waits for a node that has gone without a word, so that such a
    * wait shows. Less is not safe: a task may go to a JVM that has just started, beside the others.
    */
-  private static final long MARGIN_MILLIS = 2_000;
+  private static final long MARGIN_MILLIS = WORKER_LEASE_MILLIS / 2;
 
   @TempDir private static Path directory;
 
@@ -77,9 +79,12 @@ final class RestartOfWorkersTest {
     List<Attempt> attempts = attempts();
     Attempt last = attempts.stream().max(Comparator.comparing(Attempt::waited)).orElseThrow();
     System.out.println("restart of workers: the last to begin waited " + last.waited() + " ms");
-    assertThat(attempts.stream().filter(attempt -> attempt.number() > 1)).isEmpty();
     assertThat(attempts.stream().map(Attempt::task).distinct()).hasSize(writer.written());
-    assertThat(attempts).hasSize(writer.written());
+    // A node that stalls for a whole lease rightly loses its tasks; the writer stalls with it.
+    if (writer.longest().toMillis() < WORKER_LEASE_MILLIS) {
+      assertThat(attempts.stream().filter(attempt -> attempt.number() > 1)).isEmpty();
+      assertThat(attempts).hasSize(writer.written());
+    }
     assertThat(last.waited()).isLessThan(writer.longest().toMillis() + MARGIN_MILLIS);
   }
 }
