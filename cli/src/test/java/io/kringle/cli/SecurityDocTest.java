@@ -151,7 +151,11 @@ class SecurityDocTest {
     List<String> lines = new ArrayList<>(code("Verifying content"));
     lines.addAll(List.of("echo sawdust >> copy.txt", "! " + lines.get(3) + " 2>&1"));
 
-    try (JvmNode node = start(configure("public.conf", code("Public rings")).get(0))) {
+    // The time for a proof of work is random and has no upper limit, so ask for little work.
+    List<String> example =
+        code("Public rings").stream().map(line -> line.replace("work = 20", "work = 8")).toList();
+
+    try (JvmNode node = start(configure("public.conf", example).get(0))) {
       assertThat(bash(lines, "http://127.0.0.1:" + port(node))).contains("copy.txt: FAILED");
     }
   }
