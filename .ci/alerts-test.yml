@@ -157,6 +157,28 @@ tests:
               summary: "Over 5 % of the operations of kringle fail"
               description: "Run kringle status, and look at the outcomes on the dashboard."
 
+  # A ring that only clients use. The scraped client's own counts neither raise nor hide an alert.
+  - interval: 1m
+    input_series:
+      - series: 'kringle_operation_seconds_count{job="kringle", instance="member", origin="client", outcome="ok"}'
+        values: 0+100x30
+      - series: 'kringle_operation_seconds_count{job="kringle", instance="member", origin="client", outcome="timeout"}'
+        values: 0+4x10 50+10x20
+      - series: 'kringle_operation_seconds_count{job="kringle", instance="client", origin="self", outcome="ok"}'
+        values: 0+100x30
+      - series: 'kringle_operation_seconds_count{job="kringle", instance="client", origin="self", outcome="timeout"}'
+        values: 0+4x10 50+10x20
+    alert_rule_test:
+      - alertname: KringleOperationsFailing
+        eval_time: 10m
+      - alertname: KringleOperationsFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: kringle}
+            exp_annotations:
+              summary: "Over 5 % of the operations of kringle fail"
+              description: "Run kringle status, and look at the outcomes on the dashboard."
+
   - interval: 1m
     input_series:
       - series: 'kringle_health_risks{job="kringle", instance="a"}'

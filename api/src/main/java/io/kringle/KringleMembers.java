@@ -23,6 +23,9 @@ public interface KringleMembers {
   /** The maximum number of members that are listed or reported to a listener. */
   int MAX_MEMBERS = 1_000;
 
+  /** The maximum number of clients that are listed. */
+  int MAX_CLIENTS = 65_536;
+
   /** Returns this node. May be called from {@link KringleBuilder#beforeJoin} on. */
   RingMember self();
 
@@ -38,6 +41,20 @@ public interface KringleMembers {
    * @param timeout positive; when it expires, the result is {@linkplain MemberList#partial partial}
    */
   KringleFuture<MemberList> list(Duration timeout);
+
+  /** Lists the clients like {@link #clients(Duration)}, with a timeout of 10 seconds. */
+  default KringleFuture<ClientList> clients() {
+    return clients(Duration.ofSeconds(10));
+  }
+
+  /**
+   * Lists the clients of the ring by asking each member for those that report to it. A client is
+   * listed from its start until it is closed, or for at most 30 seconds after it has died. It may
+   * be missing for a few seconds after its member has stopped or failed.
+   *
+   * @param timeout positive; when it expires, the result is {@linkplain ClientList#partial partial}
+   */
+  KringleFuture<ClientList> clients(Duration timeout);
 
   /**
    * Adds a listener for changes to the set of {@linkplain RingMember.State#isServing serving}

@@ -9,6 +9,7 @@ import io.kringle.cli.leases.LeaseCommand;
 import io.kringle.cli.leases.PoolCommand;
 import io.kringle.cli.leases.SingletonCommand;
 import io.kringle.cli.node.ArcCommand;
+import io.kringle.cli.node.ClientsCommand;
 import io.kringle.cli.node.CollectionCommand;
 import io.kringle.cli.node.NodeCommand;
 import io.kringle.cli.node.NodeCommands;
@@ -44,6 +45,7 @@ final class Commands {
           method(NodeCommands.class, "leave"),
           RebalanceCommand.class,
           StatusCommand.class,
+          ClientsCommand.class,
           method(NodeCommands.class, "ring"),
           method(NodeCommands.class, "locate"),
           ArcCommand.class,

@@ -60,7 +60,8 @@ class LeaseCommandTest {
 
     assertThat(output("lease list ma"))
         .matches("mail: held by anna, token " + token + ", age 0:\\d\\d:\\d\\d, ttl 1h\\R");
-    assertThat(output("lease list --json")).contains("\"holder\":\"anna\",\"token\":" + token);
+    assertThat(output("lease list --json"))
+        .contains("\"holder\":\"anna\",\"node\":\"" + node.id() + "\",\"token\":" + token);
     assertThat(run("lease revoke mail " + (token + 1))).isEqualTo(Exit.FAILED);
     output("lease revoke mail");
     assertThat(output("lease show mail")).contains(", revoked");
@@ -107,7 +108,7 @@ class LeaseCommandTest {
                 assertThat(output("singleton list"))
                     .matches(
                         "poller #0: held by "
-                            + node.id()
+                            + node.members().self().name()
                             + ", token \\d+, age 0:\\d\\d:\\d\\d, ttl 1h\\R"
                             + "trainer #0: no instance, 0 nodes ready\\R"));
   }

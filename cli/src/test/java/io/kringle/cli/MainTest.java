@@ -71,6 +71,7 @@ class MainTest {
             "fence",
             "locate",
             "status",
+            "clients",
             "ring",
             "arc",
             "scan",

@@ -147,8 +147,9 @@ groups:
           summary: "Group {{ $labels.group }} is over 1000 messages behind on {{ $labels.topic }}"
           description: "Add members before the retention removes messages. See kringle topic describe."
 
+      # Members count the operations of clients, so the clients' own counts (origin "self") are left out.
       - alert: KringleOperationsFailing
-        expr: sum by (job) (rate(kringle_operation_seconds_count{outcome=~"unavailable|timeout|outcome_unknown|overloaded"}[5m])) / sum by (job) (rate(kringle_operation_seconds_count[5m])) > 0.05
+        expr: sum by (job) (rate(kringle_operation_seconds_count{origin!="self", outcome=~"unavailable|timeout|outcome_unknown|overloaded"}[5m])) / sum by (job) (rate(kringle_operation_seconds_count{origin!="self"}[5m])) > 0.05
         for: 5m
         labels:
           severity: critical

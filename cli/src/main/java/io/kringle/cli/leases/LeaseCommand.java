@@ -24,7 +24,9 @@ public final class LeaseCommand {
     Duration age = Duration.ofMillis(lease.ageMillis());
     return "held by %s, token %s, age %s:%02d:%02d, ttl %s%s%s"
         .formatted(
-            TerminalEscapes.text(lease.holder()),
+            TerminalEscapes.text(
+                lease.holder()
+                    + lease.client().map(client -> " (" + client.describe() + ")").orElse("")),
             lease.token(),
             age.toHours(),
             age.toMinutesPart(),

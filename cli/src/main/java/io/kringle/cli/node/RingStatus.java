@@ -1,6 +1,7 @@
 package io.kringle.cli.node;
 
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.ClientJson;
 import io.kringle.http.model.RingJson;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  *     unavailable} if some keys cannot be served
  * @param nodes by name, including the nodes that did not respond
  * @param hints advice about a ring that works
+ * @param clients the first page of clients, which do not affect the health; empty if unknown
  */
 record RingStatus(
     String health,
@@ -26,7 +28,8 @@ record RingStatus(
     List<String> problems,
     List<String> risks,
     List<String> warnings,
-    List<String> hints) {
+    List<String> hints,
+    Optional<ClientJson.ClientPage> clients) {
   private static final String OK = "ok";
   private static final String DEGRADED = "degraded";
 
@@ -93,7 +96,12 @@ record RingStatus(
         health.problems(),
         health.risks(),
         health.warnings(),
-        health.problems().isEmpty() ? hints(rows) : List.of());
+        health.problems().isEmpty() ? hints(rows) : List.of(),
+        Optional.empty());
+  }
+
+  RingStatus withClients(ClientJson.ClientPage first) {
+    return new RingStatus(health, nodes, problems, risks, warnings, hints, Optional.of(first));
   }
 
   private static List<String> hints(List<Row> rows) {

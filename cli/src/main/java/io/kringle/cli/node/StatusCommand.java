@@ -9,6 +9,7 @@ import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.ClientJson;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Show all nodes, and whether a node may be taken away now.",
+      "Show all members and clients, and whether a node may be taken away now.",
       "Exits with 0 only if any one node can be lost without losing data or availability, with 1 if"
           + " there is a problem or a risk, and with 5 if some keys are unavailable or no node can"
           + " be reached."
@@ -54,9 +55,25 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    RingStatus status = awaitOk(node.client());
+    NodeClient client = node.client();
+    RingStatus status = withClients(awaitOk(client), client);
     node.print(status, format(status));
     return status.exitCode();
+  }
+
+  /** The verdict stands without the clients, for example if the node has just been stopped. */
+  private static RingStatus withClients(RingStatus status, NodeClient client) {
+    try {
+      return status.withClients(
+          client
+              .get(AdminPaths.CLIENTS)
+              .param("limit", ClientsCommand.SUMMARY_ROWS)
+              .read(ClientJson.ClientPage.class));
+    } catch (CommandFailure failure) {
+      String reason = TerminalEscapes.text(String.valueOf(failure.getMessage()));
+      System.err.println("kringle: warning: cannot list the clients: " + reason);
+      return status;
+    }
   }
 
   /** Returns the first status that is ok, or the one at the end of the wait. */
@@ -120,6 +137,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     return table
         + "\n\n"
+        + status.clients().map(ClientsCommand::summary).orElse("")
         + lines("problem: ", status.problems())
         + lines("risk: ", status.risks())
         + lines("warning: ", status.warnings())

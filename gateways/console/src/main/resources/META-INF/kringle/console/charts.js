@@ -1,10 +1,13 @@
-// Charts of the rate and latency of this node's operations, computed from successive readings of /metrics.
+// Charts of the rate and latency of the operations of this node and its clients, computed from successive readings of /metrics.
 
 import uPlot from './lib/uplot.js';
 import { Card, Loaded, format, get, html, useEffect, useLoad, useRef } from './kit.js';
 
 const WINDOW_SECONDS = 120;
 const HEIGHT = 96;
+
+/** These take as long as another holder, a handler or a transfer does, which says nothing about the ring. */
+const OPEN_ENDED = /operation="(lease_acquire|task_run|blob_put|blob_get)"/;
 
 /** The samples of the window, as [time, rate, failure rate, median, 99th percentile]. They outlive the page. */
 let samples = [];
@@ -17,7 +20,7 @@ function read(text) {
     if (kind === 'count') {
       reading.total += Number(value);
       if (!labels.includes('outcome="ok"')) reading.failed += Number(value);
-    } else {
+    } else if (!OPEN_ENDED.test(labels)) {
       const bound = Number(/\ble="([^"]+)"/.exec(labels)[1].replace('+Inf', 'Infinity'));
       reading.buckets.set(bound, (reading.buckets.get(bound) ?? 0) + Number(value));
     }
@@ -27,7 +30,7 @@ function read(text) {
 
 /** Interpolates within a bucket, like histogram_quantile of Prometheus. Returns milliseconds, or null if idle. */
 function quantile(fraction, before, after) {
-  const rank = fraction * (after.total - before.total);
+  const rank = fraction * ((after.buckets.get(Infinity) ?? 0) - (before.buckets.get(Infinity) ?? 0));
   let [lower, below] = [0, 0];
   for (const bound of [...after.buckets.keys()].sort((one, other) => one - other)) {
     const upTo = after.buckets.get(bound) - (before.buckets.get(bound) ?? 0);
@@ -101,7 +104,7 @@ export function Traffic() {
   const rates = [{ label: 'Rate', column: 1, colour: 'hue-0' }, { label: 'Failed', column: 2, colour: 'hue-bad' }];
   const latencies = [{ label: 'Median', column: 3, colour: 'hue-1' }, { label: 'p99', column: 4, colour: 'hue-2' }];
   return html`
-    <${Card} title="Operations through this node" actions=${html`<span class="muted">up to 2 minutes</span>`}>
+    <${Card} title="Operations of this node and its clients" actions=${html`<span class="muted">up to 2 minutes</span>`}>
       <${Loaded} from=${useLoad(sample, [])}>${(rows) => html`
         <div class="charts">
           <${Chart} title="Rate" rows=${rows} series=${rates} unit=${(rate) => `${format.count(Math.round(rate))}/s`} />

@@ -51,6 +51,7 @@ final class NodeRoutesTest {
     "HEAD, /v1/ring, 200",
     "POST, /v1/ring, 405",
     "GET, /v1/ring/nodes/x, 404",
+    "GET, /v1/ring/clients?limit=0, 400",
     "GET, /v1/kv/a, 404",
     "GET, /v1/locate/%ff, 400",
     "POST, /v1/leave, 409",
@@ -67,6 +68,26 @@ final class NodeRoutesTest {
     assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asText()).isEqualTo("up");
     assertThat(get("/v1/locate/a%2Fb").path("key").asText()).isEqualTo("a/b");
     assertThat(get("/v1/locate/a").at("/leader/id").asText()).isEqualTo(node.id());
+  }
+
+  @Test
+  void clientsAreListedInPagesByName() throws IOException {
+    try (Kringle second = client("shop-1");
+        Kringle first = client("shop")) {
+      Await.await().until(() -> get("/v1/ring/clients").path("total").asInt() == 2);
+
+      JsonNode page = get("/v1/ring/clients?limit=1");
+      assertThat(page.path("clients").findValuesAsText("id")).containsExactly(first.id());
+      assertThat(page.at("/groups/0/count").asInt()).isEqualTo(2);
+      JsonNode last = get("/v1/ring/clients?limit=1&after=" + page.path("next").asText());
+      assertThat(last.path("clients").findValuesAsText("id")).containsExactly(second.id());
+      assertThat(last.has("next")).isFalse();
+      assertThat(get("/v1/ring/clients?credential=shop").path("clients")).isEmpty();
+    }
+  }
+
+  private static Kringle client(String name) {
+    return Kringle.builder().client().name(name).seeds(node.endpoint()).startAndWait();
   }
 
   @Test

@@ -39,6 +39,7 @@ public final class KringleAutoConfiguration {
       ObjectProvider<KringleHandlers> handlers) {
     // System properties are one of Spring's sources, so the builder must not reject them.
     NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
+    builder.setApplication(environment.getProperty("spring.application.name", ""));
     new SettingsBinder(environment).bind().forEach(builder::set);
     meters.ifUnique(builder::meterRegistry);
     mapper.ifUnique(own -> builder.codec(JacksonCodec.of(ExactTimesMapper.of(own))));

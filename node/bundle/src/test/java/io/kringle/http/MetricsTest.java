@@ -102,10 +102,14 @@ final class MetricsTest extends GatewayFixture {
   @Test
   void operationsTheJvmAndTheProcessAreMeasured() {
     assertThat(scrape())
-        .contains("kringle_operation_seconds_bucket{operation=\"get\",outcome=\"ok\",le=\"0.001\"}")
-        .contains("kringle_operation_seconds_count{operation=\"put\",outcome=\"ok\"}")
-        .contains("kringle_operation_seconds_count{operation=\"scan\",outcome=\"ok\"}")
-        .contains("kringle_operation_seconds_count{operation=\"ask\",outcome=\"ok\"}")
+        .contains(
+            "kringle_operation_seconds_bucket{operation=\"get\",origin=\"member\",outcome=\"ok\",le=\"0.001\"}")
+        .contains(
+            "kringle_operation_seconds_count{operation=\"put\",origin=\"member\",outcome=\"ok\"}")
+        .contains(
+            "kringle_operation_seconds_count{operation=\"scan\",origin=\"member\",outcome=\"ok\"}")
+        .contains(
+            "kringle_operation_seconds_count{operation=\"ask\",origin=\"member\",outcome=\"ok\"}")
         .contains("kringle_http_requests_seconds_bucket")
         .contains("kringle_replication_unserved 0.0")
         .contains("kringle_replication_unserved_longest_seconds 0.0")

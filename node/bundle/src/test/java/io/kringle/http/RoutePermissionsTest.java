@@ -135,6 +135,7 @@ class RoutePermissionsTest {
       POST /v1/flood publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
+      GET /v1/ring/clients monitor
       GET /v1/ring/nodes monitor
       GET /v1/leave monitor
       POST /v1/leave -

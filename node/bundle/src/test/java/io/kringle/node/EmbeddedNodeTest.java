@@ -52,7 +52,9 @@ final class EmbeddedNodeTest {
             .doesNotContain("jvm_");
         assertThat(first.metrics().await())
             .contains(
-                "kringle_operation_seconds_count{operation=\"put\",outcome=\"ok\"} 2", "jvm_");
+                "kringle_operation_seconds_count{operation=\"put\",origin=\"member\",outcome=\"ok\"}"
+                    + " 2",
+                "jvm_");
       }
       assertThat(backend.getMeters())
           .extracting(meter -> meter.getId().getTag("kringle.node"))

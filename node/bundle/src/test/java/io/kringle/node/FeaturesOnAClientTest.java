@@ -43,6 +43,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,13 @@ class FeaturesOnAClientTest {
             .set("http-gateway.access", "tokens")
             .startAndWait();
     other = ring.client(token).startAndWait();
+  }
+
+  @AfterEach
+  void everyOperationIsDeclared() {
+    for (Kringle node : List.of(client, other)) {
+      assertThat(node.metrics().await(LIMIT)).doesNotContain("operation=\"other\"");
+    }
   }
 
   @AfterAll

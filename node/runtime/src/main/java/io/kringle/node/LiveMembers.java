@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ClientList;
 import io.kringle.KringleFuture;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
@@ -71,16 +72,33 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   @Override
   public KringleFuture<MemberList> list(Duration timeout) {
-    return context.calls().validating(() -> walk(Arguments.timeout(timeout)));
+    return context.calls().validating(() -> walk(limit(timeout)));
   }
 
-  private KringleFuture<MemberList> walk(Duration timeout) {
-    Duration limit = timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
+  private static Duration limit(Duration timeout) {
+    return Arguments.timeout(timeout).compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
+  }
+
+  private KringleFuture<MemberList> walk(Duration limit) {
     return context
         .calls()
         .ask(
             (stack, done) ->
                 MembersLayer.of(stack).list(stack, limit, list -> done.accept(Result.ok(list))));
+  }
+
+  @Override
+  public KringleFuture<ClientList> clients(Duration timeout) {
+    return context.calls().validating(() -> census(limit(timeout)));
+  }
+
+  private KringleFuture<ClientList> census(Duration limit) {
+    return context
+        .calls()
+        .ask(
+            (stack, done) ->
+                MembersLayer.of(stack)
+                    .listClients(stack, limit, list -> done.accept(Result.ok(list))));
   }
 
   @Override
@@ -100,6 +118,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   @Override
   public void attach(ProtocolStack stack) {
     MembersLayer.of(stack).onStateChange(changed -> state = changed);
+    MembersLayer.of(stack).clients.attach(context.calls().timers());
     listeners.attach(stack);
     ring.attach(stack);
   }

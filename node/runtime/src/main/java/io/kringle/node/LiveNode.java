@@ -87,7 +87,7 @@ public final class LiveNode implements Kringle {
             platform.callbacks(),
             platform,
             time::nanos,
-            new OperationTimers(meters.registry()));
+            new OperationTimers(meters.registry(), Features.operations()));
     AdmissionController admission =
         new AdmissionController(
             Capacity.of(config.capacity()), platform.loopClock(), meters.registry());

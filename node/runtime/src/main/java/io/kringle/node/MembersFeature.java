@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
 import io.kringle.common.settings.SettingsReader;
+import io.kringle.node.clients.ClientMessage;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
@@ -35,6 +36,7 @@ public final class MembersFeature implements Feature {
         .add(294, NodeMessage.ReservedIds.class)
         .addCarried(295, NodeMessage.AssignId.class)
         .addCarried(296, NodeMessage.AssignedId.class);
+    ClientMessage.register(schema);
     schema.allowFromClients(NodeMessage.MemberQuery.class);
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ClientList;
 import io.kringle.Health;
 import io.kringle.KringleMembers;
 import io.kringle.MemberList;
@@ -8,6 +9,7 @@ import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
+import io.kringle.node.clients.Clients;
 import io.kringle.node.config.Release;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
@@ -52,6 +54,7 @@ final class MembersLayer implements Layer, RingListener {
 
   private final IdAssigner ids;
   final LostRanges lostRanges;
+  final Clients clients;
   private State state = State.JOINING;
   private boolean isLearningNames;
   private Function<Health, NodeInfo.Vitals> host =
@@ -63,6 +66,7 @@ final class MembersLayer implements Layer, RingListener {
   MembersLayer(LayerContext context) {
     this.context = context;
     ids = new IdAssigner(context);
+    clients = new Clients(context);
     lostRanges = new LostRanges(context.world(), this::walk);
   }
 
@@ -73,6 +77,7 @@ final class MembersLayer implements Layer, RingListener {
   /** Connects this layer to the ring and to routing, and returns it. */
   MembersLayer listen() {
     context.ring().listen(this);
+    clients.listen();
     context
         .routing()
         .onDeliver(
@@ -137,6 +142,22 @@ final class MembersLayer implements Layer, RingListener {
     walk(stack, Arc.CIRCLE, timeout, (list, nodes) -> done.accept(list));
   }
 
+  /** Asks the members that respond to a walk. The clients of a stopped member have moved on. */
+  void listClients(ProtocolStack stack, Duration timeout, Consumer<ClientList> done) {
+    long begun = context.world().now();
+    walk(
+        stack,
+        Arc.CIRCLE,
+        timeout,
+        (list, nodes) ->
+            clients.list(
+                nodes.stream().map(NodeMessage.NodeDescription::self).toList(),
+                list.partial()
+                    || list.members().stream().anyMatch(each -> each.state() == State.UNREACHABLE),
+                Duration.ofNanos(Math.max(0, timeout.toNanos() - (context.world().now() - begun))),
+                done));
+  }
+
   /** A client does not ask, since it would have to dial all its leaves. */
   private void queryName(Peer leaf) {
     if (context.ring().isBetweenMembers(leaf) && context.ring().leafSet().contains(leaf.id())) {
@@ -170,6 +191,11 @@ final class MembersLayer implements Layer, RingListener {
     if (state != State.STOPPED && state != State.LEFT) {
       state = next.isServing() && !context.ring().isActive() ? State.JOINING : next;
       stateListener.accept(state);
+      if (state.isServing()) {
+        clients.start();
+      } else {
+        clients.stop();
+      }
     }
   }
 
@@ -221,6 +247,11 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   @Override
+  public void unreachable(Peer peer, String reason) {
+    clients.unreachable(peer);
+  }
+
+  @Override
   public void stop(Runnable done) {
     enter(State.STOPPED);
     done.run();
@@ -229,6 +260,7 @@ final class MembersLayer implements Layer, RingListener {
   @Override
   public void metrics(MetricsSnapshot metrics) {
     metrics.gauge("members.monitored", monitor.map(MemberMonitor::size).orElse(0));
+    clients.metrics(metrics);
     metrics.series("build.info", 1, "version", Release.VERSION);
   }
 }

@@ -5,6 +5,8 @@ import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
+import io.kringle.node.clients.RecentCredentials;
+import io.kringle.node.config.Release;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.health.MemberHealth;
@@ -16,6 +18,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.Layers;
 import io.kringle.node.spi.Lifecycle;
+import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.tokens.TokenLookup;
@@ -29,6 +32,8 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.replication.service.ClientIdentities;
+import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
@@ -80,6 +85,7 @@ public final class NodeStack implements ProtocolStack {
   private final Lifecycle lifecycle;
   private final HealthCheck health;
   private final ClientGate gate;
+  private final RecentCredentials credentials = new RecentCredentials();
 
   /**
    * Creates the layers of a node that has not joined a ring.
@@ -117,7 +123,9 @@ public final class NodeStack implements ProtocolStack {
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
-    services = new ServiceHost(world, codec, ring, between.apply(replication.collections()));
+    services =
+        new ServiceHost(
+            world, codec, ring, between.apply(replication.collections()), identities(self, config));
     Ledgers ledgers = replication.ledgers();
     LayerContext context =
         new LayerContext(
@@ -136,6 +144,13 @@ public final class NodeStack implements ProtocolStack {
     }
     members().serve(this);
     TokenLookup.serve(this);
+  }
+
+  private ClientIdentities identities(Peer self, StackConfig config) {
+    String name = config.features().get(MemberSettings.class).name().orElse("");
+    return new ClientIdentities(
+        Optional.of(new ClientProfile(name, Release.VERSION)).filter(profile -> self.isClient()),
+        credentials::of);
   }
 
   private List<Peer> knownMembers() {
@@ -196,6 +211,7 @@ public final class NodeStack implements ProtocolStack {
     if (!gate.admits(from, grant, message)) {
       return;
     }
+    credentials.received(from, grant);
     ring.heard(from);
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);

@@ -65,7 +65,8 @@ final class LiveWatch implements StoreWatch {
 
   KringleFuture<Watch> open() {
     return calls
-        .<Watch>ask((stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
+        .<Watch>ask(
+            "watch", (stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
         .thenApply(this::opened);
   }
 

@@ -25,6 +25,25 @@ public final class StoreFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of(
+        "get",
+        "get_stale",
+        "get_all",
+        "put",
+        "write_all",
+        "update",
+        "increment",
+        "set_expiry",
+        "delete",
+        "raise_fence",
+        "remove_fence",
+        "scan",
+        "count",
+        "watch");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     StoreConfig config = context.settings().get(StoreConfig.class);
     return new StoreLayer(context.world(), new Store(context.world(), context.records(), config));

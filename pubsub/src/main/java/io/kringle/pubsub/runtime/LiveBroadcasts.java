@@ -88,7 +88,8 @@ final class LiveBroadcasts implements KringleBroadcasts {
   @Override
   public KringleFuture<Integer> flood(byte[] payload, int hops) {
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
-    return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
+    return calls.ask(
+        "flood", (stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }
 
   void attach(ProtocolStack stack) {

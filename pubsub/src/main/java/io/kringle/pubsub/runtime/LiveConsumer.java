@@ -62,7 +62,7 @@ abstract class LiveConsumer {
   }
 
   private KringleFuture<Void> connect() {
-    return calls.<Connection>ask(this::connect).thenAccept(this::connected);
+    return calls.<Connection>ask("subscribe", this::connect).thenAccept(this::connected);
   }
 
   private void connected(Connection connection) {

@@ -121,7 +121,7 @@ record LiveTopics(
     }
     return calls
         .<List<TopicOperations.Event>>ask(
-            (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
+            "topic_manage", (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
         .thenApply(found -> found.stream().map(LiveConsumer::message).toList());
   }
 
@@ -183,6 +183,7 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
     return calls.ask(
+        "topic_manage",
         (stack, done) -> {
           TopicsLayer.admin(stack).index().addTopic(topic);
           TopicsLayer.topics(stack).setRetention(topic, retention, done);
@@ -234,7 +235,8 @@ record LiveTopics(
   }
 
   private <T> KringleFuture<T> manage(Function<TopicAdmin, Async<T>> operation) {
-    return calls.ask((stack, done) -> operation.apply(TopicsLayer.admin(stack)).start(done));
+    return calls.ask(
+        "topic_manage", (stack, done) -> operation.apply(TopicsLayer.admin(stack)).start(done));
   }
 
   /**

@@ -36,6 +36,12 @@ public final class TopicsFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of(
+        "publish", "subscribe", "anycast", "manycast", "broadcast", "flood", "topic_manage");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     TopicsConfig config = context.settings().get(TopicsConfig.class);
     Topics topics =

@@ -15,11 +15,23 @@ public final class ServiceHost {
   private final World world;
   private final Codec codec;
   private final RingView ring;
+  private final ClientIdentities identities;
   final ItemCollections collections;
   final Map<CollectionKind, ServiceClient> clients = new HashMap<>();
 
-  /** Creates a host without services. */
+  /** Creates a host without services, on a member of a ring without authentication. */
   public ServiceHost(World world, Codec codec, RingView ring, ItemCollections collections) {
+    this(world, codec, ring, collections, ClientIdentities.OPEN);
+  }
+
+  /** Creates a host without services. */
+  public ServiceHost(
+      World world,
+      Codec codec,
+      RingView ring,
+      ItemCollections collections,
+      ClientIdentities identities) {
+    this.identities = identities;
     this.world = world;
     this.codec = codec;
     this.ring = ring;
@@ -36,6 +48,10 @@ public final class ServiceHost {
 
   public RingView ring() {
     return ring;
+  }
+
+  public ClientIdentities identities() {
+    return identities;
   }
 
   /** Returns the collections below the services. Only tests need them. */

@@ -91,6 +91,7 @@ final class LateAcquireTest {
             false,
             "holder",
             stack(sender).ring().self(),
+            Optional.empty(),
             Optional.empty()));
   }
 

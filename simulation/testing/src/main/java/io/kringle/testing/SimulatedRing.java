@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -152,7 +153,12 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
   public int add(Map<String, ?> settings) {
-    NodeConfig config = host.config(settings);
+    Map<String, Object> named = new LinkedHashMap<>(settings);
+    if (String.valueOf(settings.get("client")).equals("true")) {
+      // The default, the host name, would make the messages differ between machines.
+      named.putIfAbsent("name", "client" + members.size());
+    }
+    NodeConfig config = host.config(named);
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
     simulation.setTimeOfDay(directory.id(), ahead);
     members.add(

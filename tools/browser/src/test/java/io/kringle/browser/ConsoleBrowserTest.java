@@ -179,6 +179,9 @@ final class ConsoleBrowserTest {
       page.navigate("http://" + client.httpEndpoint().orElseThrow());
       assertThat(row).hasCount(1);
       assertThat(row).not().containsText("this node");
+
+      page.locator("nav").getByText("Clients").click();
+      assertThat(page.getByLabel("By name")).containsText(client.members().self().name());
     }
   }
 
@@ -337,7 +340,7 @@ final class ConsoleBrowserTest {
   @Test
   void everyRegisteredPageLoadsAndFitsAPhone() throws IOException {
     String[] titles = {
-      "Ring", "Keys", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs", "Visits"
+      "Ring", "Clients", "Keys", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs", "Visits"
     };
     node.store().increment("visits", 42).await();
     page.setViewportSize(375, 700);

@@ -15,12 +15,16 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.ArcRecovery;
+import io.kringle.ClientList;
 import io.kringle.DurationText;
 import io.kringle.Health;
 import io.kringle.IdRange;
 import io.kringle.LeaveProgress;
 import io.kringle.RecoveryConsent;
+import io.kringle.RingClient;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.ClientJson;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.model.RingJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ContentType;
@@ -57,6 +61,11 @@ public final class NodeRoutes implements RouteProvider {
         get("listNodes", AdminPaths.NODES, MONITOR, "lists [all nodes and arcs](#the-ring)")
             .returns(RingJson.Ring.class)
             .to(NodeRoutes::nodes),
+        get("listClients", AdminPaths.CLIENTS, MONITOR, "lists the [clients](#the-ring)")
+            .parameters(
+                Parameter.text("credential"), Parameter.text("after"), Parameter.integer("limit"))
+            .returns(ClientJson.ClientPage.class)
+            .to(NodeRoutes::clients),
         get(
                 "getLeaveProgress",
                 AdminPaths.LEAVE,
@@ -122,6 +131,27 @@ public final class NodeRoutes implements RouteProvider {
   private static CompletionStage<Response> nodes(Request request) {
     Duration timeout = request.settings().timeout();
     return ok(request.after(request.node().members().list(timeout)).thenApply(RingJson.Ring::of));
+  }
+
+  private static CompletionStage<Response> clients(Request request) {
+    Optional<String> credential = request.query().text("credential");
+    String after = request.query().text("after").orElse("");
+    int limit = request.query().count("limit", ClientJson.MAX_PAGE).orElse(ClientJson.MAX_PAGE);
+    return ok(
+        request
+            .after(request.node().members().clients(request.settings().timeout()))
+            .thenApply(all -> credential.map(token -> admittedWith(token, all)).orElse(all))
+            .thenApply(found -> ClientJson.ClientPage.of(found, after, limit)));
+  }
+
+  private static ClientList admittedWith(String token, ClientList all) {
+    Predicate<RingClient.Credential> matches =
+        credential -> credential.id().equals(token) || credential.name().equals(token);
+    return new ClientList(
+        all.clients().stream()
+            .filter(each -> each.credential().filter(matches).isPresent())
+            .toList(),
+        all.partial());
   }
 
   private static CompletionStage<Response> leave(Request request) {

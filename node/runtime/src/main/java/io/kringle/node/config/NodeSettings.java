@@ -64,6 +64,11 @@ public final class NodeSettings {
 
   /** Like {@link #read(Sources)}, with the system properties that would have no effect. */
   public static NodeSettings read(Sources sources, Properties ignored) {
+    return read(sources, ignored, "");
+  }
+
+  /** Reads the settings for an application, whose name is part of a client's default name. */
+  public static NodeSettings read(Sources sources, Properties ignored, String application) {
     KnownSettings known = KnownSettings.read();
     checkProperties(ignored, known).forEach(LOG::warn);
     SettingsEnvironment.warnings(sources.environment(), known).forEach(LOG::warn);
@@ -85,7 +90,8 @@ public final class NodeSettings {
       Config defaults = own.withFallback(known.defaults());
       Config all = merged.withFallback(defaults).resolve();
       if (all.getBoolean("client")) {
-        all = merged.withFallback(clientDefaults(all)).withFallback(defaults).resolve();
+        all =
+            merged.withFallback(clientDefaults(all, application)).withFallback(defaults).resolve();
       }
       return new NodeSettings(known, all);
     } catch (ConfigException invalid) {
@@ -96,11 +102,14 @@ public final class NodeSettings {
 
   /**
    * A client listens on any free port, and on all interfaces only if its ring is on other hosts.
+   * Its id says nothing to an operator, so it is named after its host.
    */
-  private static Config clientDefaults(Config all) {
+  private static Config clientDefaults(Config all, String application) {
     boolean isLocal = all.getStringList("seeds").stream().allMatch(LOOPBACK.asMatchPredicate());
     return ConfigFactory.parseMap(
-        Map.of("listen", isLocal ? "127.0.0.1:0" : "0.0.0.0:0"), "default of a client");
+        Map.of(
+            "listen", isLocal ? "127.0.0.1:0" : "0.0.0.0:0", "name", ClientNames.of(application)),
+        "default of a client");
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.kringle.node.metrics;
 
+import io.kringle.node.spi.OperationTimers;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.config.MeterFilter;
@@ -23,9 +24,7 @@ final class MeterConventions implements MeterFilter {
 
   /** The upper bounds of the timer buckets. */
   private static final double[] BUCKETS =
-      List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000).stream()
-          .mapToDouble(millis -> Duration.ofMillis(millis).toNanos())
-          .toArray();
+      OperationTimers.BUCKETS.stream().mapToDouble(Duration::toNanos).toArray();
 
   private final Map<String, String> help = help();
 

@@ -43,6 +43,7 @@ public final class NodeBuilder implements KringleBuilder {
   private Consumer<Kringle> beforeJoin =
       node -> registry.ifPresent(((LiveNode) node)::exportMeters);
 
+  private String application = "";
   private final String origin;
   private final Properties ignored;
 
@@ -61,6 +62,11 @@ public final class NodeBuilder implements KringleBuilder {
   public NodeBuilder(String origin, Properties ignored) {
     this.origin = origin;
     this.ignored = ignored;
+  }
+
+  /** Sets the name of the application, which is part of a client's default name. */
+  public void setApplication(String name) {
+    application = name;
   }
 
   @Override
@@ -130,7 +136,9 @@ public final class NodeBuilder implements KringleBuilder {
 
   public NodeSettings read() {
     return NodeSettings.read(
-        new NodeSettings.Sources(origin, settings, environment, file, DEFAULTS), ignored);
+        new NodeSettings.Sources(origin, settings, environment, file, DEFAULTS),
+        ignored,
+        application);
   }
 
   /** Starts a node with settings that have been read already. */

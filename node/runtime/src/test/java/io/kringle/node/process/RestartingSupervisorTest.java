@@ -36,7 +36,7 @@ final class RestartingSupervisorTest {
           Completer.DIRECT,
           () -> {},
           System::nanoTime,
-          new OperationTimers(new SimpleMeterRegistry()));
+          new OperationTimers(new SimpleMeterRegistry(), List.of()));
   private CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private Runnable closing = () -> {};
   private Runnable forgetting = () -> {};

@@ -218,17 +218,24 @@ public final class CallQueue {
       String operation,
       Function<Failure, KringleException> exception,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return ask(timed(operation, request), limit, exception);
+  }
+
+  private <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> timed(
+      String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     long begun = nanos.getAsLong();
-    return ask(
-        (stack, done) ->
-            request.accept(
-                stack,
-                result -> {
-                  times.record(operation, result, nanos.getAsLong() - begun);
-                  done.accept(result);
-                }),
-        limit,
-        exception);
+    return (stack, done) ->
+        request.accept(
+            stack,
+            result -> {
+              times.record(operation, result, nanos.getAsLong() - begun);
+              done.accept(result);
+            });
+  }
+
+  /** Returns the timers of the operations. */
+  public OperationTimers timers() {
+    return times;
   }
 
   private <T> KringleFuture<T> ask(
@@ -269,6 +276,12 @@ public final class CallQueue {
    */
   public <T> KringleFuture<T> cleanUp(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(request, Integer.MAX_VALUE, ApiFailures::of);
+  }
+
+  /** Runs and times an operation that frees a resource. */
+  public <T> KringleFuture<T> cleanUp(
+      String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return cleanUp(timed(operation, request));
   }
 
   /** Runs one batch of queued calls. The rest go into a later step, so other steps get a turn. */

@@ -32,6 +32,14 @@ public interface Feature {
     return List.of();
   }
 
+  /**
+   * Returns the names under which this feature's API times its operations. They are label values of
+   * the metric {@code kringle.operation}, which counts any undeclared name as {@code other}.
+   */
+  default List<String> operations() {
+    return List.of();
+  }
+
   /** Creates the protocol layer. Called at the start of a node, and again at each restart. */
   Layer layer(LayerContext context);
 

@@ -21,6 +21,11 @@ public final class Features {
     return ALL;
   }
 
+  /** Returns the {@linkplain Feature#operations operations} of all features. */
+  public static List<String> operations() {
+    return ALL.stream().flatMap(feature -> feature.operations().stream()).toList();
+  }
+
   /** Returns the exception for a type whose feature is not installed. */
   public static IllegalStateException missing(Class<?> type) {
     return new IllegalStateException(

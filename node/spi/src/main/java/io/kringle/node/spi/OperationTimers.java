@@ -1,37 +1,158 @@
 package io.kringle.node.spi;
 
+import io.kringle.KringleException;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Records the latency of operations, by name and outcome. The number of series is bounded by the
- * operations in the code and the kinds of failure. Thread-safe.
+ * Records the latency of operations, by name, origin and outcome. A client also keeps a tally for
+ * its reports, and a member records the operations that clients report. Thread-safe.
+ *
+ * <p>The number of series is bounded by the {@linkplain Feature#operations declared operations} and
+ * the kinds of failure, whatever a client reports.
  */
 public final class OperationTimers {
+  /** The upper bounds of the buckets of all timers. */
+  public static final List<Duration> BUCKETS =
+      Stream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
+          .map(Duration::ofMillis)
+          .toList();
+
   private static final String OK = "ok";
 
-  private final MeterRegistry registry;
-  private final Map<String, Map<String, Timer>> timers = new ConcurrentHashMap<>();
+  /** Stands for an operation or outcome that this node does not know. */
+  private static final String OTHER = "other";
 
-  public OperationTimers(MeterRegistry registry) {
-    this.registry = registry;
+  private static final Set<String> OUTCOMES =
+      Stream.concat(
+              Stream.of(OK),
+              Stream.<Enum<?>>concat(
+                      Stream.of(Failure.Kind.values()), Stream.of(KringleException.Kind.values()))
+                  .map(OperationTimers::label))
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final MeterRegistry registry;
+  private final Set<String> operations;
+  private final Map<Series, Timer> timers = new ConcurrentHashMap<>();
+
+  /** On a client, its operations that it has not reported yet. */
+  private final OperationTally unreported = new OperationTally();
+
+  /** On a member, the reported operations that are not in the timers yet. */
+  private final OperationTally unrecorded = new OperationTally();
+
+  private volatile Origin own = Origin.MEMBER;
+
+  /** The values of the label {@code origin}. */
+  private enum Origin {
+    /** An operation of this member. */
+    MEMBER,
+    /** An operation that a client has reported to this member. */
+    CLIENT,
+    /** An operation of this client. A member counts it too, so sums must leave it out. */
+    SELF
   }
 
-  void record(String name, Result<?> result, long nanos) {
-    String outcome =
-        result instanceof Result.Failed<?> failed
-            ? failed.failure().kind().name().toLowerCase(Locale.ROOT)
-            : OK;
-    timers
-        .computeIfAbsent(name, each -> new ConcurrentHashMap<>())
-        .computeIfAbsent(
-            outcome,
-            each -> registry.timer("kringle.operation", "operation", name, "outcome", outcome))
-        .record(nanos, TimeUnit.NANOSECONDS);
+  private record Series(String operation, Origin origin, String outcome) {}
+
+  /** Creates the timers of a member, for the operations with these names. */
+  public OperationTimers(MeterRegistry registry, Collection<String> operations) {
+    this.registry = registry;
+    this.operations = Set.copyOf(operations);
+  }
+
+  /** Sets whether this node is a client, which keeps its operations for {@link #takeUnreported}. */
+  public void setClient(boolean isClient) {
+    own = isClient ? Origin.SELF : Origin.MEMBER;
+  }
+
+  /** Records an operation of this node. */
+  public void record(String name, Result<?> result, long nanos) {
+    record(
+        name,
+        result instanceof Result.Failed<?> failed ? label(failed.failure().kind()) : OK,
+        nanos);
+  }
+
+  /** Records an operation of this node that has succeeded, or failed in this way. */
+  public void record(String name, Optional<KringleException.Kind> failure, long nanos) {
+    record(name, failure.map(OperationTimers::label).orElse(OK), nanos);
+  }
+
+  private void record(String name, String outcome, long nanos) {
+    Series series = new Series(known(operations, name), own, outcome);
+    timer(series).record(nanos, TimeUnit.NANOSECONDS);
+    if (series.origin() == Origin.SELF) {
+      unreported.add(series.operation(), outcome, 1, nanos);
+    }
+  }
+
+  /** Returns whether this client has operations to report. */
+  public boolean hasUnreported() {
+    return !unreported.isEmpty();
+  }
+
+  /** Removes and returns at most {@code max} counts of this client's operations. */
+  public List<OperationTally.Count> takeUnreported(int max) {
+    return unreported.take(max, OperationTally.CAPACITY);
+  }
+
+  /** Keeps the operations of a client's report for {@link #recordReported}. */
+  public void addReported(List<OperationTally.Count> counts) {
+    for (OperationTally.Count each : counts) {
+      unrecorded.add(
+          known(operations, each.operation()),
+          known(OUTCOMES, each.outcome()),
+          each.count(),
+          each.meanNanos());
+    }
+  }
+
+  /**
+   * Records at most {@code max} reported operations. A timer takes one sample at a time, so a large
+   * report needs several calls.
+   *
+   * @return whether operations remain
+   */
+  public boolean recordReported(int max) {
+    for (OperationTally.Count each : unrecorded.take(max, max)) {
+      Timer timer = timer(new Series(each.operation(), Origin.CLIENT, each.outcome()));
+      for (int i = 0; i < each.count(); i++) {
+        timer.record(each.meanNanos(), TimeUnit.NANOSECONDS);
+      }
+    }
+    return !unrecorded.isEmpty();
+  }
+
+  private Timer timer(Series series) {
+    return timers.computeIfAbsent(
+        series,
+        absent ->
+            Timer.builder("kringle.operation")
+                .tag("operation", absent.operation())
+                .tag("origin", label(absent.origin()))
+                .tag("outcome", absent.outcome())
+                .register(registry));
+  }
+
+  private static String known(Set<String> labels, String label) {
+    return labels.contains(label) ? label : OTHER;
+  }
+
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -29,7 +29,7 @@ final class CallQueueTest {
           Completer.DIRECT,
           () -> {},
           () -> 0,
-          new OperationTimers(new SimpleMeterRegistry()));
+          new OperationTimers(new SimpleMeterRegistry(), List.of()));
 
   @BeforeEach
   void connect() {

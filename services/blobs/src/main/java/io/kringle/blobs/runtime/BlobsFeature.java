@@ -32,6 +32,11 @@ public final class BlobsFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("blob_put", "blob_get", "blob_manage");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     return new BlobsLayer(context);
   }

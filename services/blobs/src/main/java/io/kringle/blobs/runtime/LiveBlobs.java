@@ -58,6 +58,8 @@ import java.util.function.Predicate;
 final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
+  private static final String MANAGE = "blob_manage";
+
   private final NodeContext context;
   final CallQueue calls;
 
@@ -108,6 +110,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   private KringleFuture<BlobInfo> put(
       BlobOptions options, Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
     return run(
+        "blob_put",
         engine -> {
           Optional<String> name = options.name().map(CatalogItem::checkName);
           Optional<BlobId> expected = options.expectedId().map(BlobId::new);
@@ -155,6 +158,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     Objects.requireNonNull(target, "the target is null");
     Objects.requireNonNull(progress, "the progress listener is null");
     return run(
+        "blob_get",
         engine ->
             locate(engine, blob)
                 .thenCompose(
@@ -187,6 +191,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   public KringleFuture<InputStream> read(String blob, long offset, long length) {
     KringleFuture<InputStream> opening =
         run(
+            "blob_get",
             engine -> {
               Ranges.notNegative("the offset", offset);
               Ranges.notNegative("the length", length);
@@ -248,17 +253,18 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public KringleFuture<BlobInfo> info(String blob) {
-    return run(engine -> lookup(blob));
+    return run(MANAGE, engine -> lookup(blob));
   }
 
   @Override
   public KringleFuture<BlobStatus> stat(String blob) {
-    return run(engine -> ask(blob, layer -> layer.remote().stat(blob)));
+    return run(MANAGE, engine -> ask(blob, layer -> layer.remote().stat(blob)));
   }
 
   @Override
   public KringleFuture<BlobPage> list(String cursor, int limit) {
     return run(
+        MANAGE,
         engine -> {
           if (!cursor.isEmpty() && !BlobId.isValid(cursor)) {
             throw new IllegalArgumentException("the cursor is not that of a page of blobs");
@@ -272,6 +278,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   @Override
   public KringleFuture<Void> pin(String blob) {
     return run(
+        MANAGE,
         engine ->
             locate(engine, blob)
                 .thenCompose(found -> engine.fetch(found.manifest, Purpose.PINNED)));
@@ -280,6 +287,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   @Override
   public KringleFuture<Void> unpin(String blob) {
     return run(
+        MANAGE,
         engine ->
             lookup(blob)
                 .thenCompose(info -> engine.release(new BlobId(info.id()), Purpose.PINNED)));
@@ -287,12 +295,13 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public KringleFuture<Boolean> delete(String blob) {
-    return run(engine -> ask(blob, layer -> layer.delete(blob)));
+    return run(MANAGE, engine -> ask(blob, layer -> layer.delete(blob)));
   }
 
   @Override
   public KringleFuture<Optional<String>> resolve(String name) {
     return run(
+        MANAGE,
         engine ->
             lookup(CatalogItem.checkName(name))
                 .thenApply(info -> Optional.of(info.id()))
@@ -307,6 +316,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   public KringleFuture<Boolean> compareAndSetName(
       String name, Optional<String> expected, Optional<String> id) {
     return run(
+        MANAGE,
         engine -> {
           var move = new BlobMessage.MoveName(name, expected.map(BlobId::new), id.map(BlobId::new));
           return ask(layer -> layer.catalog().moveName(move));
@@ -364,7 +374,8 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
    * Runs an operation of the API. Its result takes a detour through the call queue, which always
    * completes, so that the application's callbacks never run on a thread of the engine.
    */
-  private <T> KringleFuture<T> run(Function<BlobEngine, CompletionStage<T>> operation) {
+  private <T> KringleFuture<T> run(
+      String name, Function<BlobEngine, CompletionStage<T>> operation) {
     if (installed.isEmpty()) {
       return calls.failed(
           new KringleException(
@@ -373,13 +384,21 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     }
     return calls.validating(
         () -> {
+          long begun = calls.nanos();
           CompletionStage<T> result = operation.apply(installed.orElseThrow());
           return calls.expose(
               result
+                  .whenComplete(
+                      (value, failure) -> record(name, Optional.ofNullable(failure), begun))
                   .handle((value, failure) -> calls.probe(stack -> true))
                   .thenCompose(detour -> detour.handle((value, failure) -> result))
                   .thenCompose(outcome -> outcome));
         });
+  }
+
+  private void record(String name, Optional<Throwable> failure, long begun) {
+    Optional<KringleException.Kind> kind = failure.map(thrown -> ApiFailures.of(thrown).kind());
+    calls.timers().record(name, kind, calls.nanos() - begun);
   }
 
   @Override

@@ -40,6 +40,11 @@ public final class CallsFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("ask");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     return new IdempotencyStore(context.services());
   }

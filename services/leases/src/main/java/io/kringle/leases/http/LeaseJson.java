@@ -3,6 +3,7 @@ package io.kringle.leases.http;
 import io.kringle.DetachedLease;
 import io.kringle.LeaseStatus;
 import io.kringle.PoolStatus;
+import io.kringle.RingClient;
 import io.kringle.SingletonStatus;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class LeaseJson {
       String name,
       String resource,
       String holder,
+      String node,
+      Optional<RingClient> client,
       long token,
       long ageMillis,
       long ttlMillis,
@@ -43,6 +46,8 @@ public final class LeaseJson {
           lease.name(),
           lease.resource(),
           lease.holder(),
+          lease.node(),
+          lease.client(),
           lease.token(),
           lease.age().toMillis(),
           lease.ttl().toMillis(),

@@ -1,7 +1,10 @@
 package io.kringle.leases.messages;
 
 import io.kringle.Names;
+import io.kringle.RingClient;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ClientProfile;
+import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -35,11 +38,13 @@ public sealed interface LeaseItem extends Message {
    * A lease, or a waiter until it is granted.
    *
    * @param token the position in line and the fencing token; never reused
+   * @param credential that of a client, as the leader that received the request has verified it
    * @param resource what was granted; empty while waiting
    */
   record StoredLease(
       long token,
       LeaseMessage.Acquire request,
+      Optional<RingClient.Credential> credential,
       Optional<String> resource,
       long grantedAt,
       boolean isRevoked,
@@ -63,16 +68,25 @@ public sealed interface LeaseItem extends Message {
       return request.node();
     }
 
+    /** Describes the node if it is a client, whether or not it has described itself. */
+    public Optional<VerifiedClient> client() {
+      ClientProfile profile = request.profile().orElse(ClientProfile.UNKNOWN);
+      return Optional.of(node())
+          .filter(Peer::isClient)
+          .map(client -> new VerifiedClient(client.id(), profile, credential));
+    }
+
     public boolean isHeld() {
       return resource.isPresent();
     }
 
     public StoredLease granted(String what, long time) {
-      return new StoredLease(token, request, Optional.of(what), time, isRevoked, unknown);
+      return new StoredLease(
+          token, request, credential, Optional.of(what), time, isRevoked, unknown);
     }
 
     public StoredLease revoked() {
-      return new StoredLease(token, request, resource, grantedAt, true, unknown);
+      return new StoredLease(token, request, credential, resource, grantedAt, true, unknown);
     }
   }
 

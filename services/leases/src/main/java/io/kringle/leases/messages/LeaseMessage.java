@@ -3,7 +3,10 @@ package io.kringle.leases.messages;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -19,6 +22,7 @@ public sealed interface LeaseMessage extends Message {
    * @param session shared by the leases that one node renews; a detached lease has its own id
    * @param mayWait whether to join the line if nothing is free
    * @param node receives the {@link Granted}
+   * @param profile present if that node is a client
    * @param bid present if the name is that of a singleton
    */
   record Acquire(
@@ -30,6 +34,7 @@ public sealed interface LeaseMessage extends Message {
       boolean mayWait,
       String holder,
       Peer node,
+      Optional<ClientProfile> profile,
       Optional<Bid> bid)
       implements LeaseMessage, LeaderRequest<AcquireResponse> {
 
@@ -222,7 +227,14 @@ public sealed interface LeaseMessage extends Message {
 
   /** The lease on a {@link Listed} name or resource. */
   record ListedLease(
-      String holder, long token, long ageMillis, long ttlMillis, boolean isRevoked, int waiters) {}
+      String holder,
+      Id node,
+      Optional<VerifiedClient> client,
+      long token,
+      long ageMillis,
+      long ttlMillis,
+      boolean isRevoked,
+      int waiters) {}
 
   /** Reports that a request has taken effect. */
   record Applied() implements LeaseMessage {}

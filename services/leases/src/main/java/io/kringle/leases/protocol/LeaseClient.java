@@ -39,6 +39,7 @@ public final class LeaseClient {
   private final ServiceHost node;
   private final World world;
   private final ServiceClient shards;
+  private final String name;
   private final int maxLeases;
   private final LeaseRenewer renewer;
 
@@ -53,7 +54,8 @@ public final class LeaseClient {
   private long acquired;
   private long lost;
 
-  LeaseClient(ServiceHost node, ServiceClient shards, int maxLeases) {
+  LeaseClient(ServiceHost node, ServiceClient shards, String name, int maxLeases) {
+    this.name = name;
     this.node = node;
     this.world = node.world();
     this.shards = shards;
@@ -122,8 +124,9 @@ public final class LeaseClient {
             spec.isPool(),
             spec.ttl().toMillis(),
             !spec.maxWait().isZero(),
-            spec.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
+            spec.detachedHolder().orElse(name),
             node.ring().self(),
+            node.identities().own(),
             spec.bid());
     long sentAt = world.clock();
     shards.callWhile(

@@ -78,6 +78,8 @@ record LeaseListings(LeaseTable table, long time) {
   private ListedLease lease(LeaseLine line, StoredLease lease) {
     return new ListedLease(
         lease.request().holder(),
+        lease.node().id(),
+        lease.client(),
         lease.token(),
         Math.max(0, time - lease.grantedAt()),
         lease.request().ttlMillis(),

@@ -37,11 +37,12 @@ public final class LeasesLayer implements Layer {
   private final LeaseClient client;
   private final LeaseServer server;
 
-  public LeasesLayer(ServiceHost node, LeasesConfig config) {
+  /** Creates the layer of a node that is listed as a holder under {@code name}. */
+  public LeasesLayer(ServiceHost node, String name, LeasesConfig config) {
     this.node = node;
     server = new LeaseServer(node, config.recoveryDelay(), this::onGranted);
     shards = server.client();
-    client = new LeaseClient(node, shards, config.maxPerNode());
+    client = new LeaseClient(node, shards, name, config.maxPerNode());
   }
 
   private void onGranted(LeaseMessage.Granted granted) {

@@ -110,7 +110,13 @@ final class ShardLeader implements ServiceState {
     table.put(table.counter().next());
     StoredLease lease =
         new StoredLease(
-            table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
+            table.counter().last(),
+            request,
+            context.host().identities().credentials().apply(request.node().id()),
+            Optional.empty(),
+            0,
+            false,
+            UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
       lease = lease.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
     }

@@ -8,6 +8,7 @@ import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
 import java.util.List;
@@ -31,8 +32,19 @@ public final class LeasesFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("lease_acquire", "lease_renew", "lease_release", "lease_manage");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
-    return new LeasesLayer(context.services(), context.settings().get(LeasesConfig.class));
+    String name =
+        context
+            .settings()
+            .get(MemberSettings.class)
+            .name()
+            .orElse(MemberSettings.defaultName(context.ring().self().id()));
+    return new LeasesLayer(context.services(), name, context.settings().get(LeasesConfig.class));
   }
 
   @Override

@@ -322,7 +322,9 @@ final class LiveLease implements Lease, LocalLease.Holder {
     KringleFuture<LeaseMessage.Applied> confirmed =
         context
             .calls()
-            .cleanUp((stack, done) -> stack.layer(LeasesLayer.class).client().release(local, done));
+            .cleanUp(
+                "lease_release",
+                (stack, done) -> stack.layer(LeasesLayer.class).client().release(local, done));
     released.complete(null);
     return wasValid
         ? confirmed.thenRun(() -> {})

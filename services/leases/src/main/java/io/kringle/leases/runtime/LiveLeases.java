@@ -25,6 +25,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
       BiFunction<ProtocolStack, LocalLease, L> toLease,
       Function<Optional<L>, Result<T>> toResult) {
     AtomicReference<Consumer<ProtocolStack>> undo = new AtomicReference<>(stack -> {});
+    long begun = calls.nanos();
     KringleFuture<T> future =
         calls.ask(
             (stack, done) -> {
@@ -134,6 +136,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                                 instanceof Lease granted) {
                               undo.set(current -> granted.close());
                             }
+                            // A lease that stays taken is no failure of the ring.
+                            calls.timers().record("lease_acquire", result, calls.nanos() - begun);
                             done.accept(lease.then(toResult));
                           });
               undo.set(current -> layer(current).client().release(local, ignored -> {}));
@@ -178,6 +182,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   private KringleFuture<DetachedLease> renewIn(Optional<String> ring, String name, long token) {
     return askIn(
+        "lease_renew",
         ring,
         name,
         (stack, done) ->
@@ -214,7 +219,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   private KringleFuture<Void> releaseIn(Optional<String> ring, String name, long token) {
     return this.<LeaseMessage.Applied>askIn(
-            ring, name, (stack, done) -> layer(stack).release(name, token, done))
+            "lease_release", ring, name, (stack, done) -> layer(stack).release(name, token, done))
         .thenRun(() -> {});
   }
 
@@ -229,12 +234,13 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
         () -> {
           LeaseFields.name("name", name);
           LeaderRequest<R> valid = request.get();
-          return calls.ask((stack, done) -> layer(stack).call(name, valid, done));
+          return calls.ask("lease_manage", (stack, done) -> layer(stack).call(name, valid, done));
         });
   }
 
   /** Validates a name, and runs an operation in a step of the node if it is in the given ring. */
   private <T> KringleFuture<T> askIn(
+      String timer,
       Optional<String> ring,
       String name,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
@@ -242,6 +248,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
         () -> {
           LeaseFields.name("name", name);
           return calls.ask(
+              timer,
               (stack, done) -> {
                 if (ring.isEmpty() || ring.get().equals(ringOf(stack))) {
                   operation.accept(stack, done);
@@ -286,7 +293,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     return calls.validating(
         () -> {
           LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
-          return calls.ask((stack, done) -> layer(stack).list(query, done));
+          return calls.ask("lease_manage", (stack, done) -> layer(stack).list(query, done));
         });
   }
 
@@ -298,6 +305,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                     name,
                     row.name(),
                     lease.holder(),
+                    lease.node().toString(),
+                    lease.client().map(VerifiedClient::toApi),
                     lease.token(),
                     Duration.ofMillis(lease.ageMillis()),
                     Duration.ofMillis(lease.ttlMillis()),

@@ -6,7 +6,6 @@ import {
 } from '../kit.js';
 
 const PAGE_SIZE = 50;
-const NODE_ID = /^[0-9a-f]{40}$/;
 
 /** Loads a paged list. Returns the current page, and a function that renders one of its fields as a table. */
 function usePages(url, query, inputs) {
@@ -27,11 +26,21 @@ function Revoke({ lease: { name, holder, token, revoked } }) {
       ask=${{ title: `Revoke ${name}?`, text: `${holder} will lose the lease, and the next waiter will get it.` }} />`;
 }
 
+/** A holder chooses its own name, so a client is shown with the credential that a member has verified. */
+function Holder({ holder, node, client }) {
+  const facts = client && [
+    client.name === holder ? 'client' : `client ${client.name}`,
+    `version ${client.version}`,
+    client.credential && `credential ${client.credential.name} ${client.credential.id}`,
+  ];
+  return html`<span title="Node ${node}">${holder}</span>${facts && html`<br /><small class="muted">${facts.filter(Boolean).join(', ')}</small>`}`;
+}
+
 /** The columns that describe the lease of a row, if it has one. */
 function holderColumns(leaseOf) {
   const held = (cell) => (row) => leaseOf(row) && cell(leaseOf(row));
   return [
-    { title: 'Holder', cell: held(({ holder }) => (NODE_ID.test(holder) ? html`node <code title=${holder}>${format.shortId(holder)}</code>` : holder)) },
+    { title: 'Holder', cell: held((lease) => html`<${Holder} ...${lease} />`) },
     { title: 'Fencing token', kind: 'number optional', cell: held((lease) => html`<code>${lease.token}</code>`) },
     { title: 'Held for', kind: 'number optional', cell: held((lease) => format.duration(lease.ageMillis)) },
     { title: 'Time to live', kind: 'number optional', cell: held((lease) => format.duration(lease.ttlMillis)) },

@@ -224,8 +224,8 @@ class LeasesTest extends LeaseRing {
 
     assertThat(listed).extracting(LeaseStatus::name).isEqualTo(names);
     assertThat(listed.get(0))
-        .extracting(LeaseStatus::holder, LeaseStatus::ttl, LeaseStatus::waiters)
-        .containsExactly(ring.node(1).id(), TTL, 1);
+        .extracting(LeaseStatus::holder, LeaseStatus::node, LeaseStatus::ttl, LeaseStatus::waiters)
+        .containsExactly(ring.node(1).members().self().name(), ring.node(1).id(), TTL, 1);
     assertThat(listed.get(0).age()).isBetween(Duration.ofSeconds(3), LIMIT);
     assertThat(get(at(0).status("job/1"))).isEmpty();
   }

@@ -21,7 +21,7 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
 
   @Override
   public KringleFuture<Void> send(byte[] payload) {
-    return calls.expose(submit(payload, channel::send).thenAccept(empty -> {}));
+    return calls.expose(submit("peer_send", payload, channel::send).thenAccept(empty -> {}));
   }
 
   @Override
@@ -29,36 +29,40 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
     return calls.validating(
         () -> {
           Duration limit = Arguments.timeout(timeout);
-          return submit(payload, (bytes, done) -> channel.request(bytes, limit, done));
+          return submit(
+              "peer_request", payload, (bytes, done) -> channel.request(bytes, limit, done));
         });
   }
 
   private KringleFuture<byte[]> submit(
-      byte[] payload, BiConsumer<Bytes, Consumer<Result<Bytes>>> operation) {
+      String name, byte[] payload, BiConsumer<Bytes, Consumer<Result<Bytes>>> operation) {
     if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
       String reason = payload.length + " bytes exceed the maximum of 900 KiB; use a blob";
       return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
     }
     Bytes copy = Bytes.of(payload.clone());
-    return ask(
-        done -> operation.accept(copy, result -> done.accept(result.map(b -> b.array().clone()))));
+    return calls.ask(
+        name,
+        inOwner(
+            done ->
+                operation.accept(copy, result -> done.accept(result.map(b -> b.array().clone())))));
   }
 
   @Override
   public KringleFuture<Void> closed() {
-    return calls.expose(this.<Boolean>ask(channel::onEnd).thenAccept(ended -> {}));
+    return calls.expose(calls.ask(this.<Boolean>inOwner(channel::onEnd)).thenAccept(ended -> {}));
   }
 
-  private <T> KringleFuture<T> ask(Consumer<Consumer<Result<T>>> operation) {
-    return calls.ask(
-        (stack, done) -> {
-          if (stack == owner) {
-            operation.accept(done);
-          } else {
-            done.accept(
-                Result.failed(Failure.Kind.UNAVAILABLE, "this node has restarted; connect again"));
-          }
-        });
+  private <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> inOwner(
+      Consumer<Consumer<Result<T>>> operation) {
+    return (stack, done) -> {
+      if (stack == owner) {
+        operation.accept(done);
+      } else {
+        done.accept(
+            Result.failed(Failure.Kind.UNAVAILABLE, "this node has restarted; connect again"));
+      }
+    };
   }
 
   @Override

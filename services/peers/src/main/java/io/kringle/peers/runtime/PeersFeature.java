@@ -44,6 +44,11 @@ public final class PeersFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("peer_send", "peer_request");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     return new PeersLayer(
         context.world(), context.nodes()::find, context.settings().get(PeersConfig.class));

@@ -37,6 +37,7 @@ record LiveSaga<T>(
     PayloadType<T> type,
     Supplier<Optional<LiveDefinition.Registered>> definition)
     implements KringleSaga<T> {
+  private static final String MANAGE = "saga_manage";
 
   @Override
   public KringleFuture<Boolean> start(String id, T input) {
@@ -59,7 +60,8 @@ record LiveSaga<T>(
           List<PlannedStep> plan = local.map(LiveDefinition.Registered::plan).orElse(List.of());
           PayloadType<?> reader =
               local.<PayloadType<?>>map(LiveDefinition.Registered::input).orElse(type);
-          return this.<Boolean>ask(id, (client, done) -> client.start(name, id, bytes, plan, done))
+          return this.<Boolean>ask(
+                  "saga_start", id, (client, done) -> client.start(name, id, bytes, plan, done))
               .exceptionallyCompose(failure -> unlessRepeated(failure, id, reader, bytes));
         });
   }
@@ -105,7 +107,7 @@ record LiveSaga<T>(
 
   @Override
   public KringleFuture<Optional<SagaStatus>> find(String id) {
-    return ask(id, (client, done) -> client.find(name, id, done));
+    return ask(MANAGE, id, (client, done) -> client.find(name, id, done));
   }
 
   @Override
@@ -113,7 +115,11 @@ record LiveSaga<T>(
     return calls.validating(
         () -> {
           Duration checked = TaskOptions.DEFAULT.timeout(timeout).timeout();
-          return ask(id, (client, done) -> client.outcome(name, id, checked, done));
+          SagaLimits.checkName("id", id);
+          SagaLimits.checkName("name", name);
+          // Not timed: a wait that runs out is no failure of the ring.
+          return calls.ask(
+              (stack, done) -> stack.layer(Sagas.class).client().outcome(name, id, checked, done));
         });
   }
 
@@ -126,30 +132,33 @@ record LiveSaga<T>(
           }
           SagaMessage.ListSagas request =
               new SagaMessage.ListSagas(states.stream().sorted().toList(), after, limit);
-          return ask((client, done) -> client.list(name, request, done));
+          return ask(MANAGE, (client, done) -> client.list(name, request, done));
         });
   }
 
   @Override
   public KringleFuture<Boolean> retry(String id) {
-    return ask(id, (client, done) -> client.resolve(name, id, false, done));
+    return ask(MANAGE, id, (client, done) -> client.resolve(name, id, false, done));
   }
 
   @Override
   public KringleFuture<Boolean> skip(String id) {
-    return ask(id, (client, done) -> client.resolve(name, id, true, done));
+    return ask(MANAGE, id, (client, done) -> client.resolve(name, id, true, done));
   }
 
-  private <R> KringleFuture<R> ask(String id, BiConsumer<SagaClient, Consumer<Result<R>>> request) {
+  private <R> KringleFuture<R> ask(
+      String operation, String id, BiConsumer<SagaClient, Consumer<Result<R>>> request) {
     return calls.validating(
         () -> {
           SagaLimits.checkName("id", id);
-          return ask(request);
+          return ask(operation, request);
         });
   }
 
-  private <R> KringleFuture<R> ask(BiConsumer<SagaClient, Consumer<Result<R>>> request) {
+  private <R> KringleFuture<R> ask(
+      String operation, BiConsumer<SagaClient, Consumer<Result<R>>> request) {
     SagaLimits.checkName("name", name);
-    return calls.ask((stack, done) -> request.accept(stack.layer(Sagas.class).client(), done));
+    return calls.ask(
+        operation, (stack, done) -> request.accept(stack.layer(Sagas.class).client(), done));
   }
 }

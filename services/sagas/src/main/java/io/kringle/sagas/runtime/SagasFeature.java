@@ -31,6 +31,11 @@ public final class SagasFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("saga_start", "saga_manage");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     return new Sagas(
         context.services(),

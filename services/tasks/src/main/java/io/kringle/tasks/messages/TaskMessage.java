@@ -6,6 +6,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -58,6 +59,7 @@ public sealed interface TaskMessage extends Message {
   /**
    * Requests tasks for a worker, and renews the worker's claims.
    *
+   * @param profile present if the node is a client
    * @param session identifies the worker; the upper half is the boot id of its node
    * @param slots the maximum number of tasks to dispatch
    * @param waits whether the leader holds the request until a task can start; without slots, the
@@ -65,7 +67,13 @@ public sealed interface TaskMessage extends Message {
    * @param holding the tokens of the attempts that are running or have unacknowledged results
    */
   record PollRequest(
-      String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
+      String queue,
+      Id node,
+      Optional<ClientProfile> profile,
+      long session,
+      int slots,
+      boolean waits,
+      List<Long> holding)
       implements TaskMessage, LeaderRequest<PollResponse>, OfQueue {
     public PollRequest {
       Names.check(queue);

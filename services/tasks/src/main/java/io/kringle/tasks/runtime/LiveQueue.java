@@ -237,7 +237,8 @@ record LiveQueue<T>(
     return calls.validating(
         () -> {
           checkName("queue", name);
-          return calls.ask((stack, done) -> operation.accept(stack.layer(Tasks.class), done));
+          return calls.ask(
+              "queue_manage", (stack, done) -> operation.accept(stack.layer(Tasks.class), done));
         });
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.tasks.runtime;
 
 import io.kringle.KringleClock;
+import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
@@ -162,12 +163,14 @@ final class LiveWorker implements Registration {
       Attempt attempt = new Attempt(run);
       running.put(run.token(), attempt);
       busy.incrementAndGet();
+      long begun = calls.nanos();
       threads.execute(
           () ->
               attempt
                   .make()
                   .thenAccept(
                       outcome -> {
+                        record(outcome, calls.nanos() - begun);
                         attempt.context.end();
                         giveBack.run();
                         busy.decrementAndGet();
@@ -176,6 +179,14 @@ final class LiveWorker implements Registration {
                         slotFreed.complete(null);
                         endIfIdle();
                       }));
+    }
+
+    private void record(TaskPerformer.Outcome outcome, long nanos) {
+      if (outcome instanceof TaskPerformer.Outcome.Done) {
+        calls.timers().record("task_run", Optional.empty(), nanos);
+      } else if (outcome instanceof TaskPerformer.Outcome.Failed) {
+        calls.timers().record("task_run", Optional.of(KringleException.Kind.SERVICE_ERROR), nanos);
+      }
     }
 
     @Override

@@ -30,6 +30,11 @@ public final class TasksFeature implements Feature {
   }
 
   @Override
+  public List<String> operations() {
+    return List.of("enqueue", "task_run", "queue_manage");
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     return new Tasks(context.services(), context.settings().get(TasksConfig.class));
   }

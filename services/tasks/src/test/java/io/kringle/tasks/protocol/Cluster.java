@@ -10,6 +10,7 @@ import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -66,7 +67,7 @@ final class Cluster {
   static KryoCodec codec() {
     Schema schema = new Schema();
     TaskWireNumbers.register(schema);
-    schema.add(1, Peer.class).add(2, Endpoint.class);
+    schema.add(1, Peer.class).add(2, Endpoint.class).add(3, ClientProfile.class);
     ReplicationWireNumbers.register(schema);
     return new KryoCodec(schema);
   }

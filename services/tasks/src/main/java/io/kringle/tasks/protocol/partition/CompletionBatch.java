@@ -103,7 +103,7 @@ final class CompletionBatch {
 
   /** Fails the attempt of a lost worker. The lease that has run out counts towards the back-off. */
   void lose(Attempt attempt) {
-    String reason = "node " + attempt.claim().node().brief() + " was lost while it ran the task";
+    String reason = partition.workerNames.of(attempt.claim()) + " was lost while it ran the task";
     fail(
         attempt, reason, false, backOffMillis(attempt) - partition.config.workerLease().toMillis());
   }

@@ -40,6 +40,7 @@ final class PartitionState implements TenantQueue.Source {
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
+  final WorkerNames workerNames;
   final Map<String, Running> attempts = new LinkedHashMap<>();
   private final Set<String> claimed = new TreeSet<>();
 
@@ -82,6 +83,7 @@ final class PartitionState implements TenantQueue.Source {
     this.context = context;
     this.items = context.items();
     this.lanes = new Lanes(items);
+    this.workerNames = new WorkerNames(context.host().identities());
 
     items
         .all(TaskItem.Claim.class, PartitionKeys.CLAIM)

@@ -36,7 +36,7 @@ final class TaskDispatcher {
   private static final int MAX_PROMISED_BYTES = 4 << 20;
 
   /** The assumed heap of a worker with its poll, and of each token that the poll lists. */
-  private static final int WORKER_BYTES = 768;
+  private static final int WORKER_BYTES = 1_024;
 
   private static final int TOKEN_BYTES = 64;
 
@@ -154,6 +154,9 @@ final class TaskDispatcher {
       return;
     }
     Worker worker = worker(request.node(), request.session());
+    request
+        .profile()
+        .ifPresent(profile -> partition.workerNames.learn(worker.session, worker.node, profile));
     // A new poll means that the worker has abandoned the previous one.
     worker.poll.ifPresent(this::dismiss);
     Duration hold = request.holding().isEmpty() ? OpenRequest.MAX_WAIT : BUSY_POLL_TIMEOUT;
@@ -367,6 +370,7 @@ final class TaskDispatcher {
     lost.forEach(attempt -> silent.remove(attempt.claim().session()));
     for (long session : silent) {
       Worker gone = requireNonNull(workers.remove(session));
+      partition.workerNames.forget(session);
       gone.poll.ifPresent(this::dismiss);
       gone.setPoll(Optional.empty());
     }

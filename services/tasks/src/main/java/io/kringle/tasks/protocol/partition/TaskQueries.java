@@ -107,7 +107,7 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
             task,
             TaskState.RUNNING,
             attempt.claim().attempt(),
-            "running on node " + attempt.claim().node().brief());
+            "running on " + partition.workerNames.of(attempt.claim()));
   }
 
   private TaskMessage.TaskInfo behind(TaskItem.OpenTask task) {

@@ -123,7 +123,13 @@ final class PartitionPoller {
     offeredSlots += slots;
     TaskMessage.PollRequest request =
         new TaskMessage.PollRequest(
-            work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
+            work.queue,
+            node.ring().self().id(),
+            node.identities().own(),
+            session,
+            slots,
+            waits,
+            List.copyOf(held.keySet()));
     work.client.poll(collection, request, result -> onPollResponse(slots, result));
   }
 

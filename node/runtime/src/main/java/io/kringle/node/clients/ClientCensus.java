@@ -1,0 +1,105 @@
+package io.kringle.node.clients;
+
+import io.kringle.ClientList;
+import io.kringle.KringleMembers;
+import io.kringle.RingClient;
+import io.kringle.common.Result;
+import io.kringle.common.Scheduler;
+import io.kringle.common.Timer;
+import io.kringle.node.clients.ClientMessage.ClientPage;
+import io.kringle.node.clients.ClientMessage.ListClients;
+import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Routing;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Collects the {@link ClientTable} of each member. A client that has moved may be in two tables, so
+ * the entries are merged by id. Used once, in steps of the node.
+ */
+final class ClientCensus {
+  private static final AskOptions TIMEOUT = AskOptions.within(Duration.ofSeconds(2));
+
+  /** Keeps the pages in flight well below the size of a send queue. */
+  private static final int CONCURRENCY = 8;
+
+  private final Routing routing;
+  private final Consumer<ClientList> done;
+  private final Queue<Query> waiting = new ArrayDeque<>();
+  private final Map<Id, RingClient> found = new LinkedHashMap<>();
+  private Timer deadline = Timer.NONE;
+  private int inFlight;
+  private boolean isPartial;
+  private boolean isFinished;
+
+  private record Query(Peer member, Optional<Id> after) {}
+
+  /** Creates a census; {@code isPartial} says whether members are known to be missing. */
+  ClientCensus(Routing routing, boolean isPartial, Consumer<ClientList> done) {
+    this.routing = routing;
+    this.isPartial = isPartial;
+    this.done = done;
+  }
+
+  void start(Scheduler timers, List<Peer> members, Duration timeout) {
+    deadline = timers.after(timeout, () -> finish(true));
+    members.forEach(member -> waiting.add(new Query(member, Optional.empty())));
+    proceed();
+  }
+
+  private void proceed() {
+    while (!isFinished && inFlight < CONCURRENCY && !waiting.isEmpty()) {
+      Query query = waiting.remove();
+      inFlight++;
+      routing.ask(
+          query.member(),
+          new ListClients(query.after()),
+          TIMEOUT,
+          reply -> answered(query.member(), reply));
+    }
+    if (inFlight == 0) {
+      finish(isPartial);
+    }
+  }
+
+  private void answered(Peer member, Result<Message> reply) {
+    inFlight--;
+    if (reply instanceof Result.Ok<Message> ok && ok.value() instanceof ClientPage page) {
+      isPartial |= page.isPartial();
+      page.clients().forEach(this::add);
+      if (page.clients().size() == ClientMessage.MAX_ITEMS) {
+        Id last = page.clients().get(ClientMessage.MAX_ITEMS - 1).id();
+        waiting.add(new Query(member, Optional.of(last)));
+      }
+    } else {
+      isPartial = true;
+    }
+    proceed();
+  }
+
+  private void add(VerifiedClient client) {
+    if (found.size() < KringleMembers.MAX_CLIENTS) {
+      found.putIfAbsent(client.id(), client.toApi());
+    } else {
+      finish(true);
+    }
+  }
+
+  private void finish(boolean partial) {
+    if (!isFinished) {
+      isFinished = true;
+      deadline.cancel();
+      done.accept(new ClientList(List.copyOf(found.values()), partial));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.kringle.node.clients;
+
+import io.kringle.RingClient;
+import io.kringle.common.Ranges;
+import io.kringle.node.spi.OperationTally;
+import io.kringle.replication.service.ClientProfile;
+import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
+import java.util.List;
+import java.util.Optional;
+
+/** Messages that make clients visible to the members, and to whoever asks the members. */
+public sealed interface ClientMessage extends Message {
+  /** The maximum number of counts in a report, and of clients in a page. */
+  int MAX_ITEMS = 1_000;
+
+  /** Registers the messages, and the records with which features describe clients. */
+  static void register(Schema schema) {
+    schema
+        .add(260, ClientProfile.class)
+        .add(261, VerifiedClient.class)
+        .add(262, RingClient.Credential.class)
+        .add(263, OperationTally.Count.class)
+        .addClientRequest(264, ClientReport.class)
+        .addCarried(265, ReportAccepted.class)
+        .addClientRequest(266, ListClients.class)
+        .addCarried(267, ClientPage.class);
+  }
+
+  /**
+   * Tells a member that the sender is alive, and what it has done since its previous report.
+   *
+   * @param isLast whether the client stops, or reports to another member from now on
+   */
+  record ClientReport(ClientProfile profile, List<OperationTally.Count> operations, boolean isLast)
+      implements ClientMessage {
+    public ClientReport {
+      operations = Ranges.atMost("operations", MAX_ITEMS, operations);
+    }
+  }
+
+  /** The response to a {@link ClientReport}. */
+  record ReportAccepted() implements ClientMessage {}
+
+  /** Asks a member for the clients that report to it, in the order of their ids. */
+  record ListClients(Optional<Id> after) implements ClientMessage {}
+
+  /**
+   * The response to {@link ListClients}. A page with fewer than {@link #MAX_ITEMS} is the last.
+   *
+   * @param isPartial whether the member's table is full, so that it may lack clients
+   */
+  record ClientPage(List<VerifiedClient> clients, boolean isPartial) implements ClientMessage {
+    public ClientPage {
+      clients = Ranges.atMost("clients", MAX_ITEMS, clients);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.node.clients;
+
+import io.kringle.common.Scheduler;
+import io.kringle.node.clients.ClientMessage.ClientPage;
+import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The clients that report to this member. Used in steps of the node. */
+final class ClientTable {
+  /** The maximum number of entries. A full table ignores new clients. */
+  static final int CAPACITY = 16_384;
+
+  /** The time after its latest report at which a client counts as dead. */
+  private static final Duration EXPIRY = ClientReporter.IDLE_INTERVAL.multipliedBy(3);
+
+  /** Limits the work that the reports to a full table cause. */
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+  private final Scheduler clock;
+  private final NavigableMap<Id, Entry> entries = new TreeMap<>();
+  private long sweptAt;
+
+  private record Entry(VerifiedClient client, long reportedAt) {}
+
+  ClientTable(Scheduler clock) {
+    this.clock = clock;
+    sweptAt = clock.now();
+  }
+
+  void put(VerifiedClient client) {
+    if (isFull() && clock.now() - sweptAt >= SWEEP_INTERVAL.toNanos()) {
+      sweep();
+    }
+    if (!isFull() || entries.containsKey(client.id())) {
+      entries.put(client.id(), new Entry(client, clock.now()));
+    }
+  }
+
+  void remove(Id client) {
+    entries.remove(client);
+  }
+
+  ClientPage page(Optional<Id> after) {
+    sweep();
+    return new ClientPage(
+        after.map(id -> entries.tailMap(id, false)).orElse(entries).values().stream()
+            .limit(ClientMessage.MAX_ITEMS)
+            .map(Entry::client)
+            .toList(),
+        isFull());
+  }
+
+  int size() {
+    sweep();
+    return entries.size();
+  }
+
+  private boolean isFull() {
+    return entries.size() >= CAPACITY;
+  }
+
+  private void sweep() {
+    sweptAt = clock.now();
+    entries.values().removeIf(entry -> sweptAt - entry.reportedAt() >= EXPIRY.toNanos());
+  }
+}

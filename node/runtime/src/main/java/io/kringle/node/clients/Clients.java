@@ -1,0 +1,131 @@
+package io.kringle.node.clients;
+
+import io.kringle.ClientList;
+import io.kringle.node.clients.ClientMessage.ClientReport;
+import io.kringle.node.clients.ClientMessage.ListClients;
+import io.kringle.node.clients.ClientMessage.ReportAccepted;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.OperationTimers;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Makes clients visible: a client sends reports, a member receives them, and any node can list the
+ * clients of the ring. Used in steps of the node. See docs/internals/clients.md.
+ */
+public final class Clients {
+  /** With the pause, limits the share of the event loop that reports can take to about a tenth. */
+  private static final int OPERATIONS_PER_STEP = 5_000;
+
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  private final LayerContext context;
+  private final ClientTable table;
+
+  /** Empty in a bare stack, which has no Java API and no meters. */
+  private Optional<OperationTimers> timers = Optional.empty();
+
+  private Optional<ClientReporter> reporter = Optional.empty();
+  private boolean isRecording;
+
+  /** Creates the part of a node that has not joined its ring. */
+  public Clients(LayerContext context) {
+    this.context = context;
+    table = new ClientTable(context.world());
+  }
+
+  /** Registers the handlers of requests. */
+  public void listen() {
+    context
+        .routing()
+        .onDeliver(
+            ClientReport.class,
+            (delivery, report, responder) -> {
+              accept(delivery.origin(), report);
+              responder.reply(new ReportAccepted());
+            });
+    context
+        .routing()
+        .onDeliver(
+            ListClients.class,
+            (delivery, query, responder) -> responder.reply(table.page(query.after())));
+  }
+
+  /** Sets the timers from which a client reports, and in which a member records reports. */
+  public void attach(OperationTimers operations) {
+    timers = Optional.of(operations);
+    operations.setClient(context.ring().self().isClient());
+    reporter =
+        context
+            .services()
+            .identities()
+            .own()
+            .map(
+                profile ->
+                    new ClientReporter(
+                        context.world(), context.ring(), context.routing(), profile, operations));
+  }
+
+  /** Starts the reports of a client that has joined its ring. */
+  public void start() {
+    reporter.ifPresent(ClientReporter::start);
+  }
+
+  /** Sends the last report of a client. */
+  public void stop() {
+    reporter.ifPresent(ClientReporter::stop);
+  }
+
+  /** Handles the loss of the connection to a peer. */
+  public void unreachable(Peer peer) {
+    reporter.ifPresent(running -> running.unreachable(peer));
+  }
+
+  private void accept(Peer from, ClientReport report) {
+    if (!from.isClient()) {
+      return;
+    }
+    if (report.isLast()) {
+      table.remove(from.id());
+    } else {
+      table.put(context.services().identities().verify(from.id(), report.profile()));
+    }
+    timers.ifPresent(operations -> operations.addReported(report.operations()));
+    if (!report.operations().isEmpty()) {
+      recordSoon();
+    }
+  }
+
+  private void recordSoon() {
+    if (!isRecording) {
+      isRecording = true;
+      context.world().after(PAUSE, this::record);
+    }
+  }
+
+  private void record() {
+    isRecording = false;
+    if (timers.isPresent() && timers.get().recordReported(OPERATIONS_PER_STEP)) {
+      recordSoon();
+    }
+  }
+
+  /**
+   * Lists the clients that report to these members.
+   *
+   * @param isPartial whether members are missing
+   */
+  public void list(
+      List<Peer> members, boolean isPartial, Duration timeout, Consumer<ClientList> done) {
+    new ClientCensus(context.routing(), isPartial, done).start(context.world(), members, timeout);
+  }
+
+  /** Adds the number of clients that report to this member. */
+  public void metrics(MetricsSnapshot metrics) {
+    metrics.gauge("clients.reporting", table.size());
+  }
+}

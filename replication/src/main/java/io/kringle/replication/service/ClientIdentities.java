@@ -1,0 +1,24 @@
+package io.kringle.replication.service;
+
+import io.kringle.RingClient;
+import io.kringle.ring.Id;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Lets a client describe itself in a request, and a member add what it has verified.
+ *
+ * @param own the profile of this node if it is a client
+ * @param credentials returns the token with which the latest message of a client has arrived
+ */
+public record ClientIdentities(
+    Optional<ClientProfile> own, Function<Id, Optional<RingClient.Credential>> credentials) {
+  /** The identities on a member of a ring without authentication. */
+  static final ClientIdentities OPEN =
+      new ClientIdentities(Optional.empty(), client -> Optional.empty());
+
+  /** Describes the client whose request this member is handling. */
+  public VerifiedClient verify(Id client, ClientProfile claimed) {
+    return new VerifiedClient(client, claimed, credentials.apply(client));
+  }
+}
