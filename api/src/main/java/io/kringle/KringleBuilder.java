@@ -68,6 +68,15 @@ public interface KringleBuilder {
   }
 
   /**
+   * Sets the file with a group credential, from {@code kringle ring-key admit --group}. Any number
+   * of members may share the file; each makes its own key, and gets its own id. The node reloads a
+   * changed file within seconds, and ends when the credential is revoked.
+   */
+  default KringleBuilder credential(Path file) {
+    return set("security.credential", file.toString());
+  }
+
+  /**
    * Sets the address on which the node serves HTTP, as {@code host:port}. Port 0 selects a free
    * port.
    */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +63,9 @@ final class AdmissionOptions {
     String text = SigningKey.text(node);
     List<RingKeyFile.Issued> all = file.allIssued();
     Optional<RingKeyFile.Issued> previous =
-        all.stream().filter(issued -> issued.node().equals(text)).reduce((first, last) -> last);
+        all.stream()
+            .filter(issued -> issued.node().equals(text) && !issued.isGroup())
+            .reduce((first, last) -> last);
     if (previous.filter(file::isRevoked).isPresent()) {
       throw new IllegalArgumentException(
           "key %s was revoked: delete node.key on its machine, and admit the new key"
@@ -71,7 +74,7 @@ final class AdmissionOptions {
     String nodeName =
         name.or(() -> previous.map(RingKeyFile.Issued::name))
             .orElse(text.substring(0, DEFAULT_NAME_LENGTH));
-    requireUniqueName(file, all, nodeName, text);
+    requireUniqueName(file, nodeName, issued -> issued.node().equals(text) && !issued.isGroup());
     Optional<Id> nodeId = keptId.or(() -> previous.map(issued -> Id.ofHex(issued.id())));
     Optional<Id> id = nodeId.or(() -> Optional.of(ids.next(file)));
     Admission admission =
@@ -101,14 +104,39 @@ final class AdmissionOptions {
     ids.check();
   }
 
-  /** Names must be unique, so that a node can be revoked by name. */
+  /**
+   * Issues and records a group credential with a new key. Earlier credentials of the group stay
+   * valid.
+   *
+   * @throws IllegalArgumentException if the name is malformed, or is that of a node
+   */
+  Admitted admitGroup(RingKeyFile file, RingKey key, String name) {
+    if (tags != null || hosts != null || ids.isGiven()) {
+      throw new IllegalArgumentException(
+          "--tags, --hosts, --expect and --members do not apply to a group: its members make their"
+              + " own certificates, and the ring assigns their ids");
+    }
+    SigningKey group = SigningKey.create();
+    Admission admission =
+        Admission.of(SigningKey.publicKey(group.publicText()), Optional.empty(), name, expires);
+    return file.locked(
+        () -> {
+          requireUniqueName(file, name, RingKeyFile.Issued::isGroup);
+          Admitted admitted = key.admitGroup(group, admission, Instant.now());
+          file.record(RingKeyFile.Issued.of(admitted, admission).asGroup());
+          return admitted;
+        });
+  }
+
+  /** Names must be unique, so that a node or group can be revoked by name. */
   private static void requireUniqueName(
-      RingKeyFile file, List<RingKeyFile.Issued> all, String name, String node) {
-    for (RingKeyFile.Issued issued : all) {
-      if (issued.name().equals(name) && !issued.node().equals(node) && !file.isRevoked(issued)) {
+      RingKeyFile file, String name, Predicate<RingKeyFile.Issued> isRenewed) {
+    for (RingKeyFile.Issued issued : file.allIssued()) {
+      if (issued.name().equals(name) && !isRenewed.test(issued) && !file.isRevoked(issued)) {
+        String kind = issued.isGroup() ? "group" : "node";
         throw new IllegalArgumentException(
-            "'%s' is the name of the node with the key %s: choose another name, or revoke that node"
-                .formatted(name, issued.node()));
+            "'%s' is the name of the %s with the key %s: choose another name, or revoke that %s"
+                .formatted(name, kind, issued.node(), kind));
       }
     }
   }

@@ -32,6 +32,10 @@ final class IdOptions {
           "Output of 'kringle status --json', if 'ring-key list' lacks members or their moves.")
   private Optional<Path> members = Optional.empty();
 
+  boolean isGiven() {
+    return expect != 1 || members.isPresent();
+  }
+
   void check() {
     if (expect < 1 || expect > MAX_FOUNDERS) {
       throw CommandFailure.usage("--expect must be 1 to " + MAX_FOUNDERS + ", was " + expect);

@@ -31,6 +31,14 @@ import picocli.CommandLine.Parameters;
       RingKeyAcceptCommand.class
     })
 public final class RingKeyCommand {
+  private static final String GROUP_HOLDS_DATA =
+      "nothing was revoked: all members that use this credential of the group '%1$s' would end"
+          + " within seconds, without handing over their data. Keys with most of their replicas on"
+          + " these members become unavailable, and are lost unless the members have data"
+          + " directories. First remove the members one at a time, or give them a new credential"
+          + " ('ring-key admit --group %1$s') and revoke only the old one, by its serial number."
+          + " Then repeat the command with --accept-data-loss";
+
   @Command(
       name = "create",
       description = "Create the key that signs a ring's node certificates, or replace it.")
@@ -82,16 +90,24 @@ public final class RingKeyCommand {
 
   @Command(
       description = {
-        "Print a statement that revokes a node's key and all its certificates.",
+        "Print a statement that revokes a node's key and all its certificates, or the credentials"
+            + " of a group.",
         "Append the revocation to revoked.txt in the data directory of any node. From "
-            + "there it reaches all nodes within seconds."
+            + "there it reaches all nodes within seconds, and the revoked nodes end."
       })
   void revoke(
       @Mixin RingKeyFile file,
       @Parameters(
               paramLabel = "NODE",
-              description = "The node's name, id, public key or certificate serial number.")
-          String node) {
+              description =
+                  "The name, id, public key or certificate serial number. The name of a group"
+                      + " stands for all its credentials.")
+          String node,
+      @Option(
+              names = "--accept-data-loss",
+              description =
+                  "Revoke a group, although its members end without handing over their data.")
+          boolean acceptsLoss) {
     RingKey key = file.read();
     List<RingKeyFile.Issued> matching =
         file.allIssued().stream().filter(issued -> issued.matches(node)).toList();
@@ -100,10 +116,15 @@ public final class RingKeyCommand {
           Exit.NOT_FOUND,
           "this ring key has issued no certificate to a node '" + node + "': see 'ring-key list'");
     }
+    if (!acceptsLoss && matching.stream().anyMatch(RingKeyFile.Issued::isGroup)) {
+      throw CommandFailure.usage(GROUP_HOLDS_DATA.formatted(matching.get(0).name()));
+    }
     file.revoke(key, matching.stream()).forEach(System.out::println);
   }
 
-  @Command(description = "List the issued certificates: serial number, id, key, name and expiry.")
+  @Command(
+      description =
+          "List the issued certificates: serial number, id or 'group', key, name and expiry.")
   void list(@Mixin RingKeyFile file) {
     for (RingKeyFile.Issued issued : file.allIssued()) {
       System.out.println(issued + (file.isRevoked(issued) ? "\trevoked" : ""));
@@ -113,7 +134,7 @@ public final class RingKeyCommand {
   @Command(
       name = "admit",
       description = {
-        "Issue and print a node certificate.",
+        "Issue and print a node certificate, or a secret credential for a group of members.",
         "Save the certificate as node.crt in the node's data directory. A running node "
             + "reloads a renewed certificate automatically."
       })
@@ -123,10 +144,17 @@ public final class RingKeyCommand {
 
     @Option(
         names = "--node",
-        required = true,
         paramLabel = "KEY",
         description = "The public key of the node, from 'node-key'.")
-    private String node = "";
+    private Optional<String> node = Optional.empty();
+
+    @Option(
+        names = "--group",
+        paramLabel = "NAME",
+        description =
+            "Instead of --node: admit any number of members, which name the printed file in"
+                + " kringle.security.credential. Keep it secret. Repeat the command to renew it.")
+    private Optional<String> group = Optional.empty();
 
     @Option(
         names = "--name",
@@ -147,12 +175,23 @@ public final class RingKeyCommand {
     @Override
     public void run() {
       options.check();
+      if (node.isPresent() == group.isPresent()) {
+        throw CommandFailure.usage("pass either --node KEY or --group NAME");
+      } else if (group.isPresent() && (name.isPresent() || keepId.isPresent())) {
+        throw CommandFailure.usage("--name and --keep-id do not apply to a group");
+      }
       RingKey key = file.read();
       Admitted admitted =
           ArgumentChecks.parsed(
               () ->
-                  options.admit(
-                      file, key, SigningKey.publicKey(node), name, keepId.map(Id::ofHex)));
+                  group.isPresent()
+                      ? options.admitGroup(file, key, group.get())
+                      : options.admit(
+                          file,
+                          key,
+                          SigningKey.publicKey(node.orElseThrow()),
+                          name,
+                          keepId.map(Id::ofHex)));
       System.out.print(admitted.pem());
     }
   }

@@ -30,6 +30,7 @@ final class RingKeyFile {
   private static final int HEXADECIMAL = 16;
   private static final String TAB = "\t";
   private static final int FIXED_COLUMNS = 5;
+  private static final String GROUP = "group";
   private static final String TAGS = "tags=";
   private static final String HOSTS = "hosts=";
 
@@ -39,7 +40,10 @@ final class RingKeyFile {
       description = "File with the ring key, which signs node certificates. Default: ring.key.")
   private Path file = Path.of("ring.key");
 
-  /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */
+  /**
+   * An issued certificate; {@code node} is the node's public key and {@code until} the expiry. A
+   * group's has the word {@code group} in place of an id.
+   */
   record Issued(
       BigInteger serial,
       String id,
@@ -83,13 +87,22 @@ final class RingKeyFile {
       return values.isEmpty() ? "" : TAB + label + String.join(",", values);
     }
 
+    Issued asGroup() {
+      return movedTo(GROUP);
+    }
+
+    boolean isGroup() {
+      return id.equals(GROUP);
+    }
+
     Issued movedTo(String newId) {
       return new Issued(serial, newId, node, name, until, tags, hosts);
     }
 
     /** Returns whether the text is this certificate's name, key, serial number or id. */
     boolean matches(String text) {
-      return List.of(name, id, node, serial.toString(HEXADECIMAL)).contains(text);
+      return List.of(name, node, serial.toString(HEXADECIMAL)).contains(text)
+          || (!isGroup() && id.equals(text));
     }
 
     @Override
@@ -156,7 +169,9 @@ final class RingKeyFile {
   List<Issued> members() {
     Map<String, Issued> latest = new LinkedHashMap<>();
     allIssued().forEach(issued -> latest.put(issued.node(), issued));
-    return latest.values().stream().filter(issued -> !isRevoked(issued)).toList();
+    return latest.values().stream()
+        .filter(issued -> !issued.isGroup() && !isRevoked(issued))
+        .toList();
   }
 
   /** Runs an action while no other thread or process issues a certificate with this key. */

@@ -199,6 +199,7 @@ public record NodeConfig(
   public record Security(
       Optional<PeerAuthenticator.Mode> mode,
       int idWork,
+      Optional<Path> credential,
       Optional<String> certificate,
       Optional<String> key,
       Optional<String> issuers,
@@ -206,6 +207,11 @@ public record NodeConfig(
     /** Validates the range, and that a certificate has its key and issuers. */
     public Security {
       Ranges.within(KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
+      SettingRules.require(
+          credential.isEmpty() || certificate.isEmpty(),
+          KnownSettings.ROOT + ".security.credential",
+          "must not be set together with certificate",
+          credential.map(Path::toString).orElse(""));
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
               && (certificate.isEmpty() || issuers.isPresent()),
@@ -378,6 +384,7 @@ public record NodeConfig(
     return new Security(
         text(config, "security.mode").map(NodeConfig::mode),
         config.getInt("security.id-work"),
+        text(config, "security.credential").map(text -> path("security.credential", text)),
         text(config, "security.certificate"),
         text(config, "security.key"),
         text(config, "security.issuers"),

@@ -4,10 +4,12 @@ import io.kringle.KringleException;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
@@ -15,15 +17,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a node's TLS certificate and private key. They come from the configured files, or else from
- * {@code node.crt} and {@code node.key} in its data directory, plus {@code trusted.crt} during a
- * rotation of the ring key. Not thread-safe.
+ * Loads a node's TLS certificate and private key. They come from a group credential or the
+ * configured files, or else from {@code node.crt} and {@code node.key} in its data directory, plus
+ * {@code trusted.crt} during a rotation of the ring key. Not thread-safe.
  */
 final class CredentialFiles {
   private final NodeConfig.Security settings;
   private final Optional<Path> data;
   private @Nullable SigningKey ownKey;
-  private List<FileTime> seen = List.of();
+  private List<Version> seen = List.of();
+  private List<Revocation> revocations = List.of();
+
+  /** Includes the file's identity, since an update of a Secret links to another file. */
+  private record Version(FileTime modified, long size, @Nullable Object file) {}
 
   CredentialFiles(NodeConfig config) {
     settings = config.security();
@@ -40,9 +46,10 @@ final class CredentialFiles {
     return directory.resolve("trusted.crt");
   }
 
-  /** Returns whether the node has a certificate from a ring's key or an authority. */
+  /** Returns whether the node has a certificate from a ring's key, a group or an authority. */
   boolean hasCertificate() {
     return settings.certificate().isPresent()
+        || settings.credential().isPresent()
         || data.map(CredentialFiles::admission).filter(Files::exists).isPresent();
   }
 
@@ -62,7 +69,11 @@ final class CredentialFiles {
    * @throws KringleException of kind {@code CANNOT_START} that names the file
    */
   Credentials read() {
-    seen = times();
+    seen = versions();
+    if (settings.credential().isPresent()) {
+      Credentials own = ofGroup(settings.credential().get());
+      return data.map(directory -> trusting(own, trusted(directory))).orElse(own);
+    }
     if (settings.certificate().isPresent()) {
       return issued(settings.certificate().get());
     }
@@ -81,6 +92,24 @@ final class CredentialFiles {
               .formatted(issuers, NodeFiles.reason(unusable)),
           unusable);
     }
+  }
+
+  private Credentials ofGroup(Path file) {
+    try {
+      String text = Files.readString(file);
+      revocations = Revocation.findAll(text);
+      return Credentials.ofGroup(ownKey(), text);
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw ApiFailures.cannotStart(
+          "cannot use the credential %s (kringle.security.credential): %s; it must contain the output of 'kringle ring-key admit --group'"
+              .formatted(file, NodeFiles.reason(unusable)),
+          unusable);
+    }
+  }
+
+  /** Returns the revocations in the file of the group credential, when it was last read. */
+  List<Revocation> revocations() {
+    return revocations;
   }
 
   private static Credentials trusting(Credentials own, Path file) {
@@ -122,23 +151,27 @@ final class CredentialFiles {
 
   /** Returns whether a file has changed since it was last read. */
   boolean haveChanged() {
-    return !times().equals(seen);
+    return !versions().equals(seen);
   }
 
-  private List<FileTime> times() {
+  private List<Version> versions() {
     Stream<Path> configured =
         Stream.of(settings.certificate(), settings.key(), settings.issuers())
             .flatMap(Optional::stream)
             .map(Path::of);
     Stream<Path> own = data.stream().flatMap(path -> Stream.of(admission(path), trusted(path)));
-    return Stream.concat(configured, own).map(CredentialFiles::time).toList();
+    return Stream.of(configured, settings.credential().stream(), own)
+        .flatMap(paths -> paths)
+        .map(CredentialFiles::version)
+        .toList();
   }
 
-  private static FileTime time(Path file) {
+  private static Version version(Path file) {
     try {
-      return Files.getLastModifiedTime(file);
+      BasicFileAttributes read = Files.readAttributes(file, BasicFileAttributes.class);
+      return new Version(read.lastModifiedTime(), read.size(), read.fileKey());
     } catch (IOException missing) {
-      return FileTime.fromMillis(0);
+      return new Version(FileTime.fromMillis(0), 0, null);
     }
   }
 }

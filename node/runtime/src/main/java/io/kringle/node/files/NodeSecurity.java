@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -76,6 +78,39 @@ public final class NodeSecurity {
     if (isAdmitted) {
       revocations.ifPresent(RevocationFile::exchange);
     }
+    if (isOfGroup()) {
+      Credentials own = identification.credentials();
+      identification.revoke(files.revocations());
+      requireValid(own);
+    }
+  }
+
+  private boolean isOfGroup() {
+    return config.security().credential().isPresent();
+  }
+
+  private void requireValid(Credentials ofGroup) {
+    Optional<String> rejection = identification.rejection(ofGroup);
+    if (rejection.isPresent()) {
+      throw ApiFailures.cannotStart(
+          "%s: replace %s with the output of 'kringle ring-key admit --group'"
+              .formatted(rejection.get(), config.security().credential().orElseThrow()));
+    }
+  }
+
+  /** Returns why the node must end, if the ring key has revoked it or its group. */
+  public Optional<String> revocation() {
+    if (mode != Mode.REQUIRE || !files.hasCertificate()) {
+      return Optional.empty();
+    }
+    Credentials own = identification.credentials();
+    String key = own.admittedKey();
+    String remedy = isOfGroup() ? "a new credential" : "a new key and certificate";
+    return identification.revocations().stream()
+        .filter(each -> each.key().equals(key))
+        .findFirst()
+        .flatMap(any -> identification.rejection(own))
+        .map(reason -> reason + ": the node has ended, and can return only with " + remedy);
   }
 
   private boolean isReachedByOthers() {
@@ -109,10 +144,10 @@ public final class NodeSecurity {
                     "save as %s the output of 'kringle ring-key admit --node %s'"
                         .formatted(CredentialFiles.admission(path), files.ownKey().publicText()))
             .orElse(
-                "start it with a data directory (--data) and issue it a certificate with 'kringle"
-                    + " ring-key admit'");
+                "start it with a data directory (--data) and issue it a certificate with"
+                    + " 'kringle ring-key admit'");
     return ApiFailures.cannotStart(
-        "other machines can reach %s, but this node has no certificate: %s, or start it with --insecure (kringle.security.mode = open)"
+        "other machines can reach %s, but this node has no certificate: %s, give it a group credential (kringle.security.credential), or start it with --insecure (kringle.security.mode = open)"
             .formatted(config.advertise().orElse(config.listen()), way));
   }
 
@@ -150,7 +185,8 @@ public final class NodeSecurity {
 
   /** Whether the ring may assign this node's id: no setting, certificate or proof fixes it. */
   public boolean acceptsAssignedId() {
-    return config.id().isEmpty() && !mode.requiresProof() && !files.hasCertificate();
+    return config.id().isEmpty()
+        && (isOfGroup() || (!mode.requiresProof() && !files.hasCertificate()));
   }
 
   /** Returns the id of a node without a data directory; by default one that its key proves. */
@@ -214,17 +250,33 @@ public final class NodeSecurity {
       identification.renew(identification.credentials());
       LOG.info("the client reconnects with a new access token");
     }
+    List<Revocation> fresh = new ArrayList<>();
     if (files.haveChanged()) {
-      renew();
+      renew(fresh);
+      // The file may have brought the ring key that has signed them.
+      fresh.addAll(identification.revoke(files.revocations()));
     }
     warnInTime();
-    return revocations.map(RevocationFile::exchange).orElseGet(List::of);
+    revocations.map(RevocationFile::exchange).ifPresent(fresh::addAll);
+    return fresh;
   }
 
-  private void renew() {
+  /** All members of a group read a wrong file at once, so none of them may adopt it. */
+  private void requireRenewal(Credentials ofGroup) {
+    requireValid(ofGroup);
+    if (Collections.disjoint(ofGroup.issuerNames(), identification.credentials().issuerNames())) {
+      throw ApiFailures.cannotStart("it belongs to another ring, " + ofGroup.issuerNames());
+    }
+  }
+
+  private void renew(List<Revocation> fresh) {
     try {
       Id before = identification.credentials().id();
       Credentials renewed = files.read();
+      if (isOfGroup()) {
+        fresh.addAll(identification.revoke(files.revocations()));
+        requireRenewal(renewed);
+      }
       if (EvenIds.haveSameKey(renewed.id(), before)) {
         identification.renew(renewed);
         LOG.info(
@@ -300,8 +352,11 @@ public final class NodeSecurity {
     List<String> keys = identification.credentials().issuerNames();
     return keys.size() > 1
         ? Optional.of(
-            "the node trusts %d ring keys, %s: delete trusted.crt once all nodes have certificates of the new key"
-                .formatted(keys.size(), keys))
+            "the node trusts %d ring keys, %s: %s once all nodes have certificates of the new key"
+                .formatted(
+                    keys.size(),
+                    keys,
+                    isOfGroup() ? "remove the old one from its credential" : "delete trusted.crt"))
         : Optional.empty();
   }
 
@@ -319,8 +374,14 @@ public final class NodeSecurity {
         left.toDays() <= WARNED_AT_DAYS.get(WARNED_AT_DAYS.size() - 1)
             && left.compareTo(shown.validity().dividedBy(3)) < 0;
     return Optional.of(
-            "the certificate of this node %s at %s: renew it"
-                .formatted(left.isNegative() ? "has expired" : "expires", shown.until()))
+            "%s %s at %s: renew it"
+                .formatted(
+                    shown
+                        .group()
+                        .map("the credential of this node's group '%s'"::formatted)
+                        .orElse("the certificate of this node"),
+                    left.isNegative() ? "has expired" : "expires",
+                    shown.until()))
         .filter(warning -> isLate);
   }
 

@@ -170,12 +170,13 @@ final class ProcessNode implements NodeInstance {
         });
   }
 
-  /** Sends an operator's new revocations to the ring. */
+  /** Sends an operator's new revocations to the ring, and ends this node if it is revoked. */
   private void refreshSecurity() {
     List<Revocation> fresh = security.refresh();
     if (!fresh.isEmpty()) {
       runtime.loop().execute(() -> transport.revoked(fresh));
     }
+    security.revocation().ifPresent(reason -> ending.complete(new Ending(Cause.REJECTED, reason)));
   }
 
   /**

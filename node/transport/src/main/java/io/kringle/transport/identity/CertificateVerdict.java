@@ -12,7 +12,7 @@ public sealed interface CertificateVerdict {
    * The certificate proves that the peer has this id.
    *
    * @param name the name that the issuer gave it; by default the id of its public key
-   * @param key its public key, in the form of {@link SigningKey#text}
+   * @param key its public key, or its group's, in the form of {@link SigningKey#text}
    * @param issuer the trust anchor of its chain; empty if the ring has no issuers
    * @param until when the certificate expires
    */
@@ -22,6 +22,14 @@ public sealed interface CertificateVerdict {
   /** The peer is a client with a key of its own. It has this id, but needs an access token. */
   record ClientKey(Id id) implements CertificateVerdict {}
 
-  /** The certificate is rejected, for a reason that both sides log. */
-  record Unproven(String reason) implements CertificateVerdict {}
+  /**
+   * The certificate is rejected, for a reason that both sides log.
+   *
+   * @param revocation the evidence, if the certificate was revoked
+   */
+  record Unproven(String reason, Optional<Revocation> revocation) implements CertificateVerdict {
+    public Unproven(String reason) {
+      this(reason, Optional.empty());
+    }
+  }
 }

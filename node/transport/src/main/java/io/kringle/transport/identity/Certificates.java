@@ -249,6 +249,10 @@ final class Certificates {
     return names(certificate, URI).anyMatch(CLIENT::equals);
   }
 
+  static boolean isGroup(X509Certificate certificate) {
+    return names(certificate, URI).anyMatch(GroupCredential.URI::equals);
+  }
+
   private static Stream<String> names(X509Certificate certificate, int kind) {
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();

@@ -103,6 +103,29 @@ public final class Credentials {
   }
 
   /**
+   * Creates the credentials of a member of a group; the id is derived from the member's key.
+   *
+   * @param credential the result of {@link RingKey#admitGroup}; certificates of further ring keys
+   *     may follow
+   * @throws IllegalArgumentException if it is malformed
+   */
+  public static Credentials ofGroup(SigningKey key, String credential) {
+    List<X509Certificate> chain = GroupCredential.chain(key, credential);
+    return new Credentials(key.privateKey(), chain, key.id(), Issuers.NONE, Optional.empty())
+        .trusting(credential);
+  }
+
+  /** Returns the public key by which the ring key revokes this node: its group's, or its own. */
+  public String admittedKey() {
+    return SigningKey.text(GroupCredential.in(chain).orElse(chain.get(0)).getPublicKey());
+  }
+
+  /** Returns the name of the group that has admitted this node, if any. */
+  public Optional<String> group() {
+    return GroupCredential.in(chain).map(Certificates::subject);
+  }
+
+  /**
    * Returns the same credentials, trusting further ring keys as well.
    *
    * @param pem certificates of ring keys; certificates of nodes among them are skipped

@@ -78,18 +78,28 @@ final class Issuers {
       return new Unproven(
           "the certificate of a ring key (the issuer) cannot be used as a node certificate");
     }
+    Optional<X509Certificate> group = GroupCredential.in(chain);
+    X509Certificate admitted = group.orElse(node);
+    if (group.isPresent() && !GroupCredential.hasAdmitted(admitted, node)) {
+      return unproven(admitted, "has not signed the node's key");
+    }
     try {
-      X509Certificate issuer = validate(path, now);
-      if (revocations.isRevoked(SigningKey.text(node.getPublicKey()), issuer)) {
-        return unproven(node, "was revoked");
+      X509Certificate issuer = validate(group.map(List::of).orElse(path), now);
+      Optional<Revocation> revocation =
+          revocations.find(SigningKey.text(admitted.getPublicKey()), issuer);
+      if (revocation.isPresent()) {
+        return new Unproven(unproven(admitted, "was revoked").reason(), revocation);
       }
-      return Certificates.admittedId(node)
-          .<CertificateVerdict>map(id -> proven(id, node, Optional.of(issuer)))
+      // Whatever id a group has written into a certificate, only the key counts.
+      return group
+          .map(any -> Certificates.idOf(node.getPublicKey()))
+          .or(() -> Certificates.admittedId(node))
+          .<CertificateVerdict>map(id -> proven(id, admitted, Optional.of(issuer)))
           .orElseGet(() -> unproven(node, "contains no node id"));
     } catch (CertPathValidatorException refused) {
-      return unproven(node, describe(refused, node));
+      return unproven(admitted, describe(refused, admitted));
     } catch (GeneralSecurityException malformed) {
-      return unproven(node, "cannot be checked: " + malformed.getMessage());
+      return unproven(admitted, "cannot be checked: " + malformed.getMessage());
     }
   }
 
@@ -103,8 +113,8 @@ final class Issuers {
   }
 
   private static Unproven unproven(X509Certificate node, String problem) {
-    return new Unproven(
-        "the certificate of '%s' %s".formatted(Certificates.subject(node), problem));
+    String kind = Certificates.isGroup(node) ? "credential of the group" : "certificate of";
+    return new Unproven("the %s '%s' %s".formatted(kind, Certificates.subject(node), problem));
   }
 
   private X509Certificate validate(List<X509Certificate> path, Instant now)

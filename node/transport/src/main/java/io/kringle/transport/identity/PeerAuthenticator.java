@@ -207,6 +207,13 @@ public final class PeerAuthenticator {
             .isPresent();
   }
 
+  /** Returns why a peer that knows the same revocations would reject these credentials. */
+  public Optional<String> rejection(Credentials own) {
+    return own.check(own.chain(), revocations, clock.instant()) instanceof Unproven unproven
+        ? Optional.of(unproven.reason())
+        : Optional.empty();
+  }
+
   /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
   public List<Revocation> revoke(Collection<Revocation> received) {
     return revocations.add(received, credentials().issuers());

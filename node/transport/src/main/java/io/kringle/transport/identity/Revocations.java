@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Stores the known certificate revocations by the authority that signed them. Thread-safe.
@@ -49,9 +51,15 @@ final class Revocations {
 
   /** Whether the certificates that {@code issuer} has signed for a node key are revoked. */
   boolean isRevoked(String key, X509Certificate issuer) {
+    return find(key, issuer).isPresent();
+  }
+
+  /** Returns a revocation of the certificates that {@code issuer} has signed for a key. */
+  Optional<Revocation> find(String key, X509Certificate issuer) {
     return bySigner.entrySet().stream()
-        .filter(signed -> signed.getValue().containsKey(key))
-        .anyMatch(signed -> !createdAt(signed.getKey()).isBefore(createdAt(issuer)));
+        .filter(signed -> !createdAt(signed.getKey()).isBefore(createdAt(issuer)))
+        .flatMap(signed -> Stream.ofNullable(signed.getValue().get(key)))
+        .findFirst();
   }
 
   private static Instant createdAt(X509Certificate ringKey) {

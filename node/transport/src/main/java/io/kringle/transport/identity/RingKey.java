@@ -162,7 +162,23 @@ public final class RingKey {
         Certificates.toPem(List.of(node, certificate)));
   }
 
-  /** Revokes all certificates of a node key, including any that are issued later. */
+  /**
+   * Issues a credential that admits any number of members. {@link Admitted#pem} is the secret file.
+   *
+   * @param group a new key
+   * @param admission for that key; its id, tags and hosts are ignored
+   */
+  public Admitted admitGroup(SigningKey group, Admission admission, Instant now) {
+    Instant until = now.plus(admission.validity());
+    X509Certificate issued =
+        GroupCredential.issue(group, admission.name(), now.minus(SKEW), until, name(), key);
+    String pem = group.toPem() + Certificates.toPem(List.of(issued, certificate));
+    return new Admitted(group.id(), admission.name(), issued.getSerialNumber(), until, pem);
+  }
+
+  /**
+   * Revokes all certificates of the key of a node or group, including any that are issued later.
+   */
   public Revocation revoke(PublicKey node, Instant now) {
     return Revocation.sign(SigningKey.text(node), now, key);
   }

@@ -142,11 +142,12 @@ final class HandshakeHandler {
       connection.divertToSide();
       introduced(request.hello());
     } else {
+      Greeting refusal = proof.withoutEvidence(greeting);
       fail(
           proof
               .objection()
               .<ConnectionEnd>map(ConnectionEnd.Untrusted::new)
-              .orElseGet(() -> ConnectionEnd.refusedBy(greeting)));
+              .orElseGet(() -> ConnectionEnd.refusedBy(refusal)));
       channel().close();
     }
   }
@@ -300,7 +301,7 @@ final class HandshakeHandler {
   }
 
   private void refuse(Refusal refusal) {
-    sendRefusal(refusal);
+    sendRefusal(proof.withEvidence(refusal));
     fail(
         refusal.permanent()
             ? new ConnectionEnd.Refused(refusal.reason())

@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,5 +213,38 @@ class DuplicateNodeIdTest {
       node.send(witness.self(), new Numbered(digit));
       eventually(() -> witness.numbers().contains(digit));
     }
+  }
+
+  @Test
+  void aRestartedPeerReplacesTheOldConnection() {
+    TestNode a = add(TestNode.start(loops.next(), "a"));
+    EventLoopGroup machine = TcpTransport.eventLoops(1);
+    CompletableFuture<Void> thawed = new CompletableFuture<>();
+    try (TestNode first = TestNode.start(machine.next(), "b")) {
+      a.send(first.self(), new Numbered(1));
+      eventually(() -> first.count.get() == 1);
+      // The old connection stays open and silent, as if the machine had been cut off.
+      machine.execute(thawed::join);
+      try {
+        assertIsReplaced(a, first);
+      } finally {
+        thawed.complete(null);
+      }
+    } finally {
+      machine.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+  }
+
+  private void assertIsReplaced(TestNode a, TestNode first) {
+    TestNode second =
+        add(TestNode.start(loops.next(), Id.ofKey("b"), Optional.of(TestNode.RING), 2));
+    second.send(a.self(), new Numbered(2));
+    eventually(() -> a.numbers().equals(List.of(2)));
+    assertThat(a.received.get(0).from()).isEqualTo(second.self());
+    assertThat(a.unreachable).containsExactly(new TestNode.Lost(first.self(), "restarted"));
+    a.send(first.self(), new Numbered(3));
+    eventually(() -> second.numbers().equals(List.of(3)));
+    eventually(() -> a.stats().connections() == 1);
+    assertThat(a.unreachable).hasSize(1);
   }
 }

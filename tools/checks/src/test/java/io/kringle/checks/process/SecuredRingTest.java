@@ -104,8 +104,9 @@ final class SecuredRingTest {
 
     bash(List.of("./kringle ring-key revoke oven-2 >> data/1/revoked.txt"));
     Await.await().until(() -> ring.log("1").contains("was revoked"));
-    Await.await()
-        .until(() -> ring.log("2").contains("refused by the other side: the certificate of"));
+    Await.await().until(() -> !ring.node("2").isAlive());
+    assertThat(ring.log("2"))
+        .contains("the certificate of 'oven-2' was revoked: the node has ended");
   }
 
   @Test

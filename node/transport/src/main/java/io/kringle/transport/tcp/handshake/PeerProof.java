@@ -9,7 +9,9 @@ import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
+import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Refusal;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
@@ -31,6 +33,9 @@ public final class PeerProof {
   static final String NO_TOKEN =
       "a client of this ring needs an access token (kringle.token or kringle.token-file) and the"
           + " ring's certificate (kringle.security.issuers)";
+
+  /** Separates the reason of a refusal from a revocation. Part of the protocol. */
+  private static final String EVIDENCE = "; evidence: ";
 
   private final PeerAuthenticator authenticator;
   private final int generation;
@@ -139,6 +144,25 @@ public final class PeerProof {
   /** Whether the certificate has expired or been revoked since the handshake. */
   public boolean isInvalid() {
     return isRequired() && verdict instanceof Proven proven && authenticator.isInvalid(proven);
+  }
+
+  /**
+   * Appends the revocation of the peer, if any, so that the peer need not take this node's word.
+   */
+  public Refusal withEvidence(Refusal refusal) {
+    return verdict instanceof Unproven unproven && unproven.revocation().isPresent() && isRequired()
+        ? new Refusal(true, refusal.reason() + EVIDENCE + unproven.revocation().get())
+        : refusal;
+  }
+
+  /** Reverses {@link #withEvidence}, and keeps the revocation if a ring key has signed it. */
+  public Greeting withoutEvidence(Greeting greeting) {
+    if (!(greeting instanceof Refusal refusal) || !refusal.reason().contains(EVIDENCE)) {
+      return greeting;
+    }
+    authenticator.revoke(Revocation.findAll(refusal.reason()));
+    String reason = refusal.reason().substring(0, refusal.reason().indexOf(EVIDENCE));
+    return new Refusal(refusal.permanent(), refusal.ring(), reason);
   }
 
   /** Whether this node has renewed its own credentials since the connection began. */

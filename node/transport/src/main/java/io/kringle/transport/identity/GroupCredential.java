@@ -1,0 +1,78 @@
+package io.kringle.transport.identity;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A secret that admits any number of members: a key, its certificate from the ring key, and the
+ * certificates of the trusted ring keys. Each member signs a certificate for its own key with it.
+ *
+ * <p>The group's certificate is not that of an authority, like the issuer of a proxy certificate
+ * (RFC 3820). So it cannot create further issuers, and no HTTPS client accepts what it signs. Nodes
+ * read nothing but the key from a member's certificate, and derive the id from that key.
+ */
+final class GroupCredential {
+  /** The alternative name that marks the certificate of a group. */
+  static final String URI = "kringle:group";
+
+  private GroupCredential() {}
+
+  /** Returns the certificate of the group that has admitted the holder of a chain, if any. */
+  static Optional<X509Certificate> in(List<X509Certificate> chain) {
+    return chain.stream().skip(1).findFirst().filter(Certificates::isGroup);
+  }
+
+  /**
+   * Returns the chain of a member: its new certificate, and the group's.
+   *
+   * @throws IllegalArgumentException if the text is no credential
+   */
+  static List<X509Certificate> chain(SigningKey member, String credential) {
+    X509Certificate group = Certificates.ofPem(credential).get(0);
+    if (!Certificates.isGroup(group)) {
+      throw new IllegalArgumentException("it does not begin with the certificate of a group");
+    }
+    SigningKey key = SigningKey.ofPem(credential);
+    if (!key.publicHalf().equals(group.getPublicKey())) {
+      throw new IllegalArgumentException("its certificate belongs to another key");
+    }
+    Certificates.Content content =
+        new Certificates.Content(
+            Certificates.subject(group),
+            member.id().toString(),
+            member.publicHalf(),
+            group.getNotBefore().toInstant(),
+            group.getNotAfter().toInstant(),
+            false,
+            List.of(),
+            List.of());
+    return List.of(Certificates.sign(content, key), group);
+  }
+
+  /** Returns the certificate of a group, signed by a ring key. */
+  static X509Certificate issue(
+      SigningKey group,
+      String name,
+      Instant from,
+      Instant until,
+      String ringName,
+      SigningKey ring) {
+    return Certificates.sign(
+        new Certificates.Content(
+            ringName, name, group.publicHalf(), from, until, false, List.of(URI), List.of()),
+        ring);
+  }
+
+  /** Returns whether the group has signed a certificate, whose key nobody else can use. */
+  static boolean hasAdmitted(X509Certificate group, X509Certificate member) {
+    try {
+      member.verify(group.getPublicKey());
+      return SigningKey.isStrong(member.getPublicKey());
+    } catch (GeneralSecurityException forged) {
+      return false;
+    }
+  }
+}
