@@ -29,7 +29,13 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-client</artifactId>
+    </dependency>
+    <!-- The tests start members. An application that runs as a member needs this artifact in the default scope. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-node</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
@@ -56,6 +62,13 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <includeScope>runtime</includeScope>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -8,14 +8,14 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Starts two instances of the sample application, and uses each part of the starter. */
+/** Starts the sample application as a member and as a client, and uses each part of the starter. */
 final class StarterCheck {
   public static void main(String[] arguments) throws IOException {
     try (ConfigurableApplicationContext first = start("");
         ConfigurableApplicationContext second = start(first.getBean(Kringle.class).endpoint())) {
       // The price contains the time of its calculation.
       expect(second, "/prices/kringle", get(first, "/prices/kringle"));
-      expect(first, "/actuator/health/kringle", "\"problems\"");
+      expect(second, "/actuator/health/kringle", "\"problems\"");
       expect(first, "/actuator/metrics/kringle.operation", "kringle.node");
     }
     System.out.println("the starter works under Spring Boot " + SpringBootVersion.getVersion());
@@ -28,7 +28,7 @@ final class StarterCheck {
         "--spring.main.banner-mode=off",
         "--logging.level.root=error",
         "--management.endpoint.health.status.http-mapping.out-of-service=200",
-        "--kringle.listen=127.0.0.1:0",
+        "--kringle.client=" + !seeds.isEmpty(),
         "--kringle.stop-timeout=PT1S",
         "--kringle.store.timeout=1m",
         "--kringle.seeds=" + seeds);

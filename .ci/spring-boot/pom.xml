@@ -32,6 +32,7 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- The starter brings only kringle-client, and the checks also run members. -->
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-node</artifactId>

@@ -14,7 +14,7 @@
   <artifactId>kringle-samples-spring-boot</artifactId>
 
   <name>Kringle Spring Boot sample</name>
-  <description>A web shop whose instances share a cache, a service and a task queue.</description>
+  <description>A web shop whose instances are clients of a ring, and share a cache, a lock and a task queue.</description>
 
   <properties>
     <publish.skip>true</publish.skip>

@@ -17,6 +17,15 @@ final class VisitsTest {
   }
 
   @Test
+  void aClientSharesTheCountWithItsMember() {
+    try (Kringle member = Kringle.builder().startAndWait();
+        Kringle client = Kringle.builder().client().seeds(member.endpoint()).startAndWait()) {
+      assertEquals(1, new Visits(member).visit("home"));
+      assertEquals(2, new Visits(client).visit("home"));
+    }
+  }
+
+  @Test
   void simulatedNodesShareTheCount() {
     try (SimulatedRing<Visits> ring =
         SimulatedRing.builder().nodes(3).service(Visits::new).start()) {

@@ -1,5 +1,6 @@
 kringle:
-  listen: 127.0.0.1:7400
+  client: true
+  seeds: [127.0.0.1:7400]
   cache:
     caches:
       prices:

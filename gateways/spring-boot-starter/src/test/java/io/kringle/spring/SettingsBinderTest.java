@@ -85,6 +85,13 @@ final class SettingsBinderTest {
   }
 
   @Test
+  void aPropertyOfAnAbsentModuleNamesItsArtifact() {
+    assertThatThrownBy(() -> bind(Map.of("kringle.webrtc.iceServers[0]", "stun:a"), Map.of()))
+        .hasMessageContaining("add the dependency io.kringle:kringle-webrtc:");
+    assertThat(bind(Map.of(), Map.of("KRINGLE_WEBRTC_ENABLED", "true")).frontends()).isEmpty();
+  }
+
+  @Test
   void anInvalidValueNamesItsSetting() {
     assertThatThrownBy(() -> bind(Map.of("kringle.stop-timeout", "soon"), Map.of()))
         .hasMessageContaining("stop-timeout");

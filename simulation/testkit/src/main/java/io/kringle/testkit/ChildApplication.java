@@ -2,6 +2,7 @@ package io.kringle.testkit;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,23 @@ public final class ChildApplication {
       List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
 
   private ChildApplication() {}
+
+  /**
+   * Returns the runtime class path that Maven has resolved for a module, and the directory of an
+   * application.
+   *
+   * @param module a folder of the checkout whose pom writes {@code target/runtime-classpath.txt}
+   */
+  public static List<String> runtimeClassPath(String module, Class<?> main)
+      throws IOException, URISyntaxException {
+    Path target = Checkout.root().resolve(module).resolve("target");
+    String resolved = Files.readString(target.resolve("runtime-classpath.txt")).strip();
+    List<String> classPath = new ArrayList<>(List.of(resolved.split(File.pathSeparator, -1)));
+    classPath.add(target.resolve("classes").toString());
+    classPath.add(
+        Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
+    return classPath;
+  }
 
   /** Asserts that the application exits normally, and returns the lines of its output. */
   public static List<String> run(List<String> classPath, Class<?> main, String... arguments)

@@ -54,6 +54,17 @@ class NodeSettingsTest {
   }
 
   @Test
+  void aVariableOfAnAbsentModuleNamesItsArtifact() {
+    Map<String, String> variables =
+        Map.of("KRINGLE_WEBRTC_ENABLED", "true", "KRINGLE_STORE_ROCKSDB_CACHE", "1MiB");
+
+    assertThat(SettingsEnvironment.warnings(variables, KnownSettings.read()))
+        .singleElement()
+        .asString()
+        .contains("KRINGLE_WEBRTC_ENABLED", "io.kringle:kringle-webrtc:");
+  }
+
+  @Test
   void sourcesOverrideEachOtherInPrecedenceOrder() throws IOException {
     Path file =
         write(

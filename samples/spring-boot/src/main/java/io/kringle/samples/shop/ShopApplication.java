@@ -7,8 +7,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * Starts one instance of the sample shop, a Spring Boot application. Start a second instance with
- * {@code --server.port=8081 --kringle.listen=127.0.0.1:7401 --kringle.seeds=127.0.0.1:7400}.
+ * Starts one instance of the sample shop, a Spring Boot application. It is a client of the server that {@code kringle node} starts. Start a second instance with {@code --server.port=8081}.
  */
 @SpringBootApplication
 @EnableCaching

@@ -1,4 +1,4 @@
-/** A Spring Boot web shop whose instances form a ring. */
+/** A Spring Boot web shop whose instances are clients of a ring. */
 @NullMarked
 package io.kringle.samples.shop;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Runs two instances of the shop, and uses them over HTTP. */
+/** Runs two instances of the shop as members, and uses them over HTTP. */
 final class ShopApplicationTest {
   private final HttpClient client = HttpClient.newHttpClient();
 
@@ -66,7 +66,7 @@ final class ShopApplicationTest {
         "--server.port=0",
         "--spring.main.banner-mode=off",
         "--logging.level.root=warn",
-        "--kringle.listen=127.0.0.1:0",
+        "--kringle.client=false",
         "--kringle.store.timeout=1m",
         "--kringle.seeds=" + seeds);
   }
