@@ -48,7 +48,7 @@ final class SmallClientApplication {
       useWork(client);
       useBlobs(client, directory.resolve("blob"));
       print("members", client.members().list().await().members().size());
-      print("health", client.health().await().live());
+      print("health", client.health().await().isLive());
       String metrics = client.metrics().await();
       print("metrics", metrics.contains("kringle_operation") && metrics.contains("jvm_memory"));
     }

@@ -307,6 +307,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<String> metrics() {
+    platform.bindJvm(meters.registry());
     return measure().thenApply(meters::scrape);
   }
 
@@ -329,6 +330,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public MeterRegistry meters() {
+    platform.bindJvm(meters.registry());
     return meters.registry();
   }
 

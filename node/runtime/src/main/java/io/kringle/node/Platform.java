@@ -55,7 +55,12 @@ public interface Platform extends Waiter {
     return isolate(stopped);
   }
 
-  /** Registers the JVM and process meters of a real node. */
+  /**
+   * Registers the JVM and process meters of a real node, before they are first read. Idempotent.
+   */
+  default void bindJvm(MeterRegistry registry) {}
+
+  /** Registers the meters that a real node records in. */
   default void bind(MeterRegistry registry) {}
 
   /** Adds the metrics of a real node's threads, sockets and files. Called in a step. */

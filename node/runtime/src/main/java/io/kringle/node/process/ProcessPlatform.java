@@ -12,6 +12,7 @@ import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.health.HealthCheck;
+import io.kringle.node.metrics.JvmMeters;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Completer;
@@ -22,12 +23,6 @@ import io.kringle.spi.Frontend;
 import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,9 +58,7 @@ final class ProcessPlatform implements Platform {
   private final KringleClock clock;
   private final ProcessNodeFactory instances;
   private final LifecycleLog lifecycle;
-
-  /** Counts garbage collections until the node ends. */
-  private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final JvmMeters jvm = new JvmMeters();
 
   /**
    * Creates a platform. Without an {@code application} executor, stages complete on the event loop.
@@ -179,13 +172,12 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
+  public void bindJvm(MeterRegistry registry) {
+    jvm.bind(registry);
+  }
+
+  @Override
   public void bind(MeterRegistry registry) {
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    new UptimeMetrics().bindTo(registry);
-    new FileDescriptorMetrics().bindTo(registry);
-    collections.bindTo(registry);
     Timer syncs = registry.timer("kringle.storage.fsync");
     runtime.setSyncTimer(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
   }
@@ -264,7 +256,7 @@ final class ProcessPlatform implements Platform {
   @Override
   public CompletionStage<Void> release() {
     pool.interrupt();
-    collections.close();
+    jvm.close();
     return runtime.stop().thenCompose(stopped -> instances.close());
   }
 

@@ -7,7 +7,8 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * Starts one instance of the sample shop, a Spring Boot application. It is a client of the server that {@code kringle node} starts. Start a second instance with {@code --server.port=8081}.
+ * Starts one instance of the sample shop, a Spring Boot application. It is a client of the server
+ * that {@code kringle node} starts. Start a second instance with {@code --server.port=8081}.
  */
 @SpringBootApplication
 @EnableCaching
