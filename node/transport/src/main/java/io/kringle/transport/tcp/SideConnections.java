@@ -5,7 +5,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * node restarts or stops. Registrations outlive restarts. Thread-safe.
  */
 public final class SideConnections {
-  /** Set on the channel of a peer that has presented an access token. */
-  static final AttributeKey<Grant> GRANT = AttributeKey.valueOf(SideConnections.class, "grant");
-
   private final Map<String, SideProtocol> protocols = new ConcurrentHashMap<>();
   private volatile @Nullable SideLinks links;
 
@@ -71,7 +67,7 @@ public final class SideConnections {
 
   /** Returns the permissions of the peer of an open side connection, whichever side has dialled. */
   public static Grant grant(Channel channel) {
-    return Objects.requireNonNullElse(channel.attr(GRANT).get(), Grant.OPEN);
+    return Objects.requireNonNullElse(channel.attr(SideLinks.GRANT).get(), Grant.OPEN);
   }
 
   /** Returns the id by which peers know this node. Must not be called before the node listens. */

@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 // Justification: a failed close or move ends in the channel's close future, which is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SideLinks implements ConnectionListener {
+  /** The permissions of the peer, on the channel of an open connection. */
+  static final AttributeKey<Grant> GRANT = AttributeKey.valueOf(SideLinks.class, "grant");
+
   private final TransportContext context;
   private final Sockets sockets;
   private final Consumer<Connection> onOpen;
@@ -158,7 +162,7 @@ final class SideLinks implements ConnectionListener {
     greeting.remove(connection);
     onOpen.accept(connection);
     Channel channel = connection.channel();
-    channel.attr(SideConnections.GRANT).set(connection.grant());
+    channel.attr(GRANT).set(connection.grant());
     channel
         .closeFuture()
         .addListener(
