@@ -10,6 +10,7 @@ import io.kringle.KringleBuilder;
 import io.kringle.cli.support.Exit;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
+import io.kringle.spi.MoveService;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -94,7 +95,7 @@ class GroupMembersTest {
   void membersGetEvenSharesMoveAndEndWithTheirCredential() throws IOException {
     Path servers = admit("servers");
     Path shop = admit("shop");
-    Kringle server = start(Kringle.builder().credential(servers).http("127.0.0.1:0"));
+    Kringle server = start(Kringle.builder().credential(servers));
     KringleBuilder inMemory = Kringle.builder().credential(shop).seeds(server.endpoint());
     KringleBuilder onDisk =
         Kringle.builder().credential(shop).seeds(server.endpoint()).data(directory.resolve("data"));
@@ -105,11 +106,15 @@ class GroupMembersTest {
         .allMatch(share -> share > 0.24 && share < 0.38);
     server.store().put("kept", "value").await();
 
-    String rebalance = "rebalance --apply --node " + server.httpEndpoint().orElseThrow();
-    assertThat(run(rebalance, Exit.DONE)).startsWith("balanced");
-    assertThat(nodes.stream().map(node -> Id.ofHex(node.id())).sorted().toList()).isNotEqualTo(ids);
     await().until(() -> server.members().list().await().health().isOk());
-    String moved = second.id();
+    Id before = Id.ofHex(second.id());
+    String moved = EvenIds.at(before.fraction() + 0.05, before).toString();
+    MoveService moves = server.feature(MoveService.class);
+    moves.start(second.id(), moved, Await.LIMIT).await();
+    await().until(() -> second.id().equals(moved));
+    await()
+        .ignoreExceptions()
+        .until(() -> moves.status(moved).await().state() == MoveService.State.IDLE);
 
     Files.writeString(
         servers,

@@ -79,8 +79,6 @@ interface NodeInstance {
     void leftForGood();
 
     /** Returns whether the node has left, and its instance must run without entering a ring. */
-    default boolean standsBy() {
-      return false;
-    }
+    boolean standsBy();
   }
 }

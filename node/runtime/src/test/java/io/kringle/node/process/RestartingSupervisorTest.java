@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,7 @@ final class RestartingSupervisorTest {
   private CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private Runnable closing = () -> {};
   private Runnable forgetting = () -> {};
+  private BooleanSupplier standsBy = () -> false;
 
   /** Takes every step at once. */
   private final class Instance implements NodeInstance {
@@ -107,6 +109,11 @@ final class RestartingSupervisorTest {
     @Override
     public void forgetRing() {
       forgetting.run();
+    }
+
+    @Override
+    public boolean standsBy() {
+      return standsBy.getAsBoolean();
     }
 
     @Override
@@ -190,5 +197,19 @@ final class RestartingSupervisorTest {
     CompletionStage<String> asked = calls.ask((stack, done) -> {});
 
     assertThat(asked.toCompletableFuture()).isCompletedExceptionally();
+  }
+
+  @Test
+  void aNodeThatStandsByEntersNoRingUntilItsStartIsCancelled() {
+    RestartingSupervisor supervisor =
+        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING)), () -> {});
+    standsBy =
+        () -> {
+          supervisor.cancelStart();
+          return true;
+        };
+
+    assertThatThrownBy(() -> Await.join(supervisor.start()))
+        .hasMessageContaining("stopped waiting");
   }
 }
