@@ -70,10 +70,10 @@ class Marks:
         return self.lab.admit(f'node-{self.clients}', f'3{self.clients:02}', **options)
 
     @contextlib.contextmanager
-    def clients_on(self, *hosts, nat=('cone', 'cone'), settings=None):
+    def clients_on(self, *hosts, nat=('cone', 'cone'), settings=None, tokens=True):
         for router, nat_type in zip('ab', nat):
             self.network.set_nat(router, nat_type)
-        nodes = [self.admit() for _ in hosts]
+        nodes = [self.admit(client=tokens) for _ in hosts]
         for start in [node.start_client(host, settings) for node, host in zip(nodes, hosts)]:
             start.wait()
         yield nodes
@@ -222,7 +222,8 @@ class Marks:
 
     def ring_down(self):
         """two clients restart while the ring is down, one at a new address"""
-        with self.clients_on('a1', 'a2') as (alice, bob):
+        # With tokens, they would need a member to verify each other.
+        with self.clients_on('a1', 'a2', tokens=False) as (alice, bob):
             self.upgrade(alice, bob, UNRELAYED)
             alice.call('remember', bob.id)
             bob.call('remember', alice.id)
