@@ -76,8 +76,13 @@ public final class PeerProof {
   }
 
   private String advice(Unproven unproven) {
-    return unproven.reason().contains("another ring") && authenticator.credentials().isClient()
-        ? "; check kringle.seeds and the ring's certificate (kringle.security.issuers)"
+    if (!unproven.reason().contains("another ring")) {
+      return "";
+    } else if (authenticator.credentials().isClient()) {
+      return "; check kringle.seeds and the ring's certificate (kringle.security.issuers)";
+    }
+    return authenticator.credentials().group().isPresent()
+        ? "; check kringle.seeds and this node's credential (kringle.security.credential)"
         : "";
   }
 
