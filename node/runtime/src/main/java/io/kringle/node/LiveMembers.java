@@ -89,16 +89,21 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   @Override
   public KringleFuture<ClientList> clients(Duration timeout) {
-    return context.calls().validating(() -> census(limit(timeout)));
+    long begun = context.calls().nanos();
+    return list(timeout)
+        .thenCompose(
+            members -> census(members, limit(timeout).minusNanos(context.calls().nanos() - begun)));
   }
 
-  private KringleFuture<ClientList> census(Duration limit) {
+  private KringleFuture<ClientList> census(MemberList members, Duration left) {
+    Duration timeout = left.isNegative() ? Duration.ZERO : left;
     return context
         .calls()
         .ask(
             (stack, done) ->
                 MembersLayer.of(stack)
-                    .listClients(stack, limit, list -> done.accept(Result.ok(list))));
+                    .clients
+                    .list(members, timeout, list -> done.accept(Result.ok(list))));
   }
 
   @Override

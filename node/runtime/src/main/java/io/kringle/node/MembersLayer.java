@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.ClientList;
 import io.kringle.Health;
 import io.kringle.KringleMembers;
 import io.kringle.MemberList;
@@ -140,22 +139,6 @@ final class MembersLayer implements Layer, RingListener {
 
   void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
     walk(stack, Arc.CIRCLE, timeout, (list, nodes) -> done.accept(list));
-  }
-
-  /** Asks the members that respond to a walk. The clients of a stopped member have moved on. */
-  void listClients(ProtocolStack stack, Duration timeout, Consumer<ClientList> done) {
-    long begun = context.world().now();
-    walk(
-        stack,
-        Arc.CIRCLE,
-        timeout,
-        (list, nodes) ->
-            clients.list(
-                nodes.stream().map(NodeMessage.NodeDescription::self).toList(),
-                list.partial()
-                    || list.members().stream().anyMatch(each -> each.state() == State.UNREACHABLE),
-                Duration.ofNanos(Math.max(0, timeout.toNanos() - (context.world().now() - begun))),
-                done));
   }
 
   /** A client does not ask, since it would have to dial all its leaves. */

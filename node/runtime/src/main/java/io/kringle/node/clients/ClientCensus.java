@@ -11,7 +11,6 @@ import io.kringle.node.clients.ClientMessage.ListClients;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
@@ -42,7 +41,7 @@ final class ClientCensus {
   private boolean isPartial;
   private boolean isFinished;
 
-  private record Query(Peer member, Optional<Id> after) {}
+  private record Query(Id member, Optional<Id> after) {}
 
   /** Creates a census; {@code isPartial} says whether members are known to be missing. */
   ClientCensus(Routing routing, boolean isPartial, Consumer<ClientList> done) {
@@ -51,7 +50,7 @@ final class ClientCensus {
     this.done = done;
   }
 
-  void start(Scheduler timers, List<Peer> members, Duration timeout) {
+  void start(Scheduler timers, List<Id> members, Duration timeout) {
     deadline = timers.after(timeout, () -> finish(true));
     members.forEach(member -> waiting.add(new Query(member, Optional.empty())));
     proceed();
@@ -72,7 +71,7 @@ final class ClientCensus {
     }
   }
 
-  private void answered(Peer member, Result<Message> reply) {
+  private void answered(Id member, Result<Message> reply) {
     inFlight--;
     if (reply instanceof Result.Ok<Message> ok && ok.value() instanceof ClientPage page) {
       isPartial |= page.isPartial();

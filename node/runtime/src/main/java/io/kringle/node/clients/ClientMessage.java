@@ -44,7 +44,10 @@ public sealed interface ClientMessage extends Message {
   /** The response to a {@link ClientReport}. */
   record ReportAccepted() implements ClientMessage {}
 
-  /** Asks a member for the clients that report to it, in the order of their ids. */
+  /**
+   * Asks a member for the clients that report to it, in the order of their ids. Like the HTTP
+   * route, it is for the role {@code monitor}.
+   */
   record ListClients(Optional<Id> after) implements ClientMessage {}
 
   /**

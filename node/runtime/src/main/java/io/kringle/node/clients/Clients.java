@@ -1,12 +1,15 @@
 package io.kringle.node.clients;
 
 import io.kringle.ClientList;
+import io.kringle.MemberList;
+import io.kringle.RingMember;
 import io.kringle.node.clients.ClientMessage.ClientReport;
 import io.kringle.node.clients.ClientMessage.ListClients;
 import io.kringle.node.clients.ClientMessage.ReportAccepted;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.OperationTimers;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -114,13 +117,13 @@ public final class Clients {
     }
   }
 
-  /**
-   * Lists the clients that report to these members.
-   *
-   * @param isPartial whether members are missing
-   */
-  public void list(
-      List<Peer> members, boolean isPartial, Duration timeout, Consumer<ClientList> done) {
+  /** Asks the members that have responded. The clients of a stopped member have moved on. */
+  public void list(MemberList ring, Duration timeout, Consumer<ClientList> done) {
+    boolean isPartial =
+        ring.partial()
+            || ring.members().stream()
+                .anyMatch(each -> each.state() == RingMember.State.UNREACHABLE);
+    List<Id> members = ring.reports().stream().map(member -> Id.ofHex(member.id())).toList();
     new ClientCensus(context.routing(), isPartial, done).start(context.world(), members, timeout);
   }
 

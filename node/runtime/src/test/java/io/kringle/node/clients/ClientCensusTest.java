@@ -10,10 +10,8 @@ import io.kringle.common.Timer;
 import io.kringle.node.clients.ClientMessage.ListClients;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
-import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
 import io.kringle.routing.Routing;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -49,13 +47,13 @@ class ClientCensusTest {
         }
       };
 
-  private final Map<Peer, ClientTable> tables = new LinkedHashMap<>();
+  private final Map<Id, ClientTable> tables = new LinkedHashMap<>();
 
   private void addMember(int firstClient, int end, ClientProfile profile) {
     ClientTable table = new ClientTable(STOPPED_CLOCK);
     IntStream.range(firstClient, end)
         .forEach(i -> table.put(new VerifiedClient(Id.ofKey("c" + i), profile, Optional.empty())));
-    tables.put(new Peer(Id.ofKey("m" + tables.size()), new Endpoint("member", 1), 1), table);
+    tables.put(Id.ofKey("m" + tables.size()), table);
   }
 
   // Justification: the proxy stands for Routing.ask, whose last argument has this type.
@@ -69,7 +67,7 @@ class ClientCensusTest {
                 new Class<?>[] {Routing.class},
                 (proxy, method, arguments) -> {
                   Message page =
-                      tables.get((Peer) arguments[0]).page(((ListClients) arguments[1]).after());
+                      tables.get((Id) arguments[0]).page(((ListClients) arguments[1]).after());
                   Consumer<Result<Message>> done = (Consumer<Result<Message>>) arguments[3];
                   replies.add(() -> done.accept(Result.ok(page)));
                   return null;
