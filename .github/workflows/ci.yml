@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [workflow, alerts, verify, demo, mesh, nat, spring-boot, release, newer-jdk]
+        stage: [workflow, alerts, deploy, verify, demo, mesh, nat, spring-boot, release, newer-jdk]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -41,6 +41,10 @@ jobs:
         run: |
           go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
           echo "$(go env GOPATH)/bin" >> "$GITHUB_PATH"
+
+      - name: Install micromamba
+        if: matrix.stage == 'deploy'
+        uses: mamba-org/setup-micromamba@v2
 
       - name: Run the stage
         env:

@@ -1,4 +1,4 @@
-# A ring of three nodes on one machine, with TLS between the nodes and tokens for HTTP:
+# A ring of three nodes on one machine, with TLS between the nodes and tokens for clients:
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 name: kringle
@@ -46,6 +46,7 @@ services:
           key=$$(kringle node-key --data $$data)
           kringle ring-key admit --expect 3 --name $$name --node "$$key" --expires 365d >$$data/node.crt.new
           mv $$data/node.crt.new $$data/node.crt
+          kringle ring-key certificate >/mnt/$$name/ring.crt
         done
     volumes:
       - ring-key:/var/lib/kringle-ring-key
@@ -56,7 +57,8 @@ services:
   kringle-1:
     <<: *node
     environment: {KRINGLE_NAME: kringle-1, KRINGLE_ADVERTISE: "kringle-1:7400"}
-    ports: ["127.0.0.1:7070:7070"]
+    # A Java client on the host reaches all three nodes through port 7400.
+    ports: ["127.0.0.1:7070:7070", "127.0.0.1:7400:7400"]
     volumes: ["data-1:/var/lib/kringle"]
 
   kringle-2:

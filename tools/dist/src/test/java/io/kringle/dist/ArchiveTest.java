@@ -161,13 +161,17 @@ final class ArchiveTest {
 
   @Test
   void manifestsNameTheImageOfThisVersion() throws IOException {
-    for (String file : List.of("Containerfile", "compose.yaml", "kubernetes.yaml")) {
+    for (String file :
+        List.of("Containerfile", "compose.yaml", "kubernetes.yaml", "chart/values.yaml")) {
       String text = Files.readString(home.resolve("deploy").resolve(file));
       assertThat(Pattern.compile("kringle:(\\d+\\.\\S+)").matcher(text).results())
           .as(file)
           .extracting(match -> match.group(1))
           .containsOnly(version);
     }
+    assertThat(home.resolve("deploy/chart/Chart.yaml"))
+        .content()
+        .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
   }
 
   private static List<String> jars() throws IOException {
