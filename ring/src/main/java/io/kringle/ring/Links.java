@@ -56,6 +56,23 @@ public interface Links {
   }
 
   /**
+   * Returns the address that a client dials for a member, if the member's advertised address has
+   * not worked. For a member that it has not reached yet, the client expects the same as for the
+   * last.
+   */
+  default Optional<Endpoint> entryAddress(Id member) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the member that has accepted a client's open connection to a member: the one in the
+   * middle of a tunnel, or else that member itself. Empty without a connection.
+   */
+  default Optional<Id> entryMember(Id member) {
+    return Optional.empty();
+  }
+
+  /**
    * Offers addresses of a node that advertises none. They are dialled whenever a message needs a
    * connection to it. A wrong address is harmless, because the handshake verifies the id.
    */

@@ -9,6 +9,14 @@ public interface NetworkEvents {
   void unreachable(Peer peer, String reason);
 
   /**
+   * Reports the same on a client that reaches the peer through an entry address, if the cause may
+   * be the load balancer or the member in the middle. That is no evidence against the peer.
+   */
+  default void tunnelFailed(Peer peer, String reason) {
+    unreachable(peer, reason);
+  }
+
+  /**
    * Reports that another live process has this node's id and incarnation. Both run on copies of one
    * data directory, and this node is the later one.
    */

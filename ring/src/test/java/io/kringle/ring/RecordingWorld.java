@@ -27,6 +27,17 @@ public final class RecordingWorld implements World {
   private final Map<Endpoint, List<Endpoint>> names = new HashMap<>();
   private long now;
   private long order;
+  private Links links = Links.NONE;
+
+  /** Replaces the connections that the node sees. */
+  public void setLinks(Links shown) {
+    links = shown;
+  }
+
+  @Override
+  public Links links() {
+    return links;
+  }
 
   @Override
   public long now() {

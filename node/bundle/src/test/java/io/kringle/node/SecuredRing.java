@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 
 /** Runs real members with certificates, and configures clients with access tokens. */
 final class SecuredRing implements AutoCloseable {
@@ -26,6 +27,11 @@ final class SecuredRing implements AutoCloseable {
   private final Path certificate;
 
   SecuredRing(Path directory, int size) {
+    this(directory, size, (builder, number) -> {});
+  }
+
+  /** {@code configure} adds the settings of the member with a number. */
+  SecuredRing(Path directory, int size, ObjIntConsumer<KringleBuilder> configure) {
     RingKey key = RingKey.create("ring", Instant.now());
     try {
       certificate = Files.writeString(directory.resolve("ring.crt"), key.certificatePem());
@@ -42,6 +48,7 @@ final class SecuredRing implements AutoCloseable {
               Duration.ofDays(90));
       NodeKeyFile.admit(data, key.admit(admission, Instant.now()).pem());
       KringleBuilder builder = Kringle.builder().data(data).set("durability", "memory");
+      configure.accept(builder, i);
       members.add((i == 0 ? builder : builder.seeds(seed())).startAndWait());
     }
   }

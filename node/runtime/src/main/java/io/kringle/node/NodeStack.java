@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.node.clients.RecentCredentials;
@@ -10,6 +11,7 @@ import io.kringle.node.config.Release;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.health.MemberHealth;
+import io.kringle.node.health.UnreachableMembers;
 import io.kringle.node.lifecycle.ClientLifecycle;
 import io.kringle.node.lifecycle.MemberLifecycle;
 import io.kringle.node.metrics.StackMetrics;
@@ -86,6 +88,7 @@ public final class NodeStack implements ProtocolStack {
   private final HealthCheck health;
   private final ClientGate gate;
   private final RecentCredentials credentials = new RecentCredentials();
+  private final UnreachableMembers unreachable;
 
   /**
    * Creates the layers of a node that has not joined a ring.
@@ -119,6 +122,8 @@ public final class NodeStack implements ProtocolStack {
             ? new ClientRing(world, config.ring(), self, remembered)
             : new Ring(
                 world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
+    unreachable = new UnreachableMembers(world);
+    ring.listen(unreachable);
     router = new Router(world, codec, ring, RouterConfig.DEFAULT, config.defence());
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
@@ -213,6 +218,7 @@ public final class NodeStack implements ProtocolStack {
     }
     credentials.received(from, grant);
     ring.heard(from);
+    unreachable.heard(from);
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
     } else if (message instanceof ReplicationMessage replicated) {
@@ -242,6 +248,22 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public void unreachable(Peer peer, String reason) {
     ring.unreachable(peer, reason);
+    connectionLost(peer, reason);
+  }
+
+  @Override
+  public void tunnelFailed(Peer peer, String reason) {
+    ring.tunnelFailed(peer, reason);
+    connectionLost(peer, reason);
+  }
+
+  @Override
+  public Failure explain(Failure failure) {
+    return unreachable.explain(failure);
+  }
+
+  private void connectionLost(Peer peer, String reason) {
+    unreachable.failed(peer, reason);
     nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
     replication.unreachable(peer, reason);

@@ -16,9 +16,7 @@ import io.kringle.ring.membership.RingMessage.LeavesReply;
 import io.kringle.ring.membership.RingMessage.LeavesRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,7 +51,7 @@ public final class ClientRing implements Membership {
   private final KnownMembers members;
   private final ClientSearch search;
   private final List<RingListener> listeners = new ArrayList<>();
-  private final Map<Id, Timer> probes = new LinkedHashMap<>();
+  private final ClientProbes probes;
   private LeafSet leaves;
   private Optional<Id> ringId = Optional.empty();
   private Optional<Peer> contact = Optional.empty();
@@ -75,6 +73,7 @@ public final class ClientRing implements Membership {
     this.self = self;
     this.remembered = remembered;
     search = new ClientSearch(world, self.endpoint(), remembered);
+    probes = new ClientProbes(world, config.probeTimeout(), new ProbeListener());
     members = new KnownMembers(world, RingConfig.REMEMBER_DEAD);
     leaves = LeafSet.alone(self, config.leafSetSize());
   }
@@ -130,7 +129,6 @@ public final class ClientRing implements Membership {
     entering.cancel();
     polling.cancel();
     search.stop();
-    probes.values().forEach(Timer::cancel);
     probes.clear();
     finish(Result.failed(kind, reason));
   }
@@ -158,25 +156,39 @@ public final class ClientRing implements Membership {
 
   private void probe(Peer member) {
     boolean hasRoom = probes.size() < MAX_PROBES || isContact(member);
-    if (isRunning && hasRoom && !probes.containsKey(member.id())) {
-      probe(member, 1);
+    if (isRunning && hasRoom) {
+      probes.begin(member);
     }
   }
 
-  private void probe(Peer member, int attempt) {
-    Runnable silent =
-        () -> {
-          if (attempt == 1) {
-            reportSuspicion(member);
-          }
-          if (attempt < RingConfig.PROBE_TRIES) {
-            probe(member, attempt + 1);
-          } else {
-            died(member);
-          }
-        };
-    probes.put(member.id(), world.after(config.probeTimeout(), silent));
-    world.send(member, new LeavesRequest(isContact(member) ? digest : 0));
+  private final class ProbeListener implements ClientProbes.Listener {
+    @Override
+    public void send(Peer member) {
+      world.send(member, new LeavesRequest(isContact(member) ? digest : 0));
+    }
+
+    @Override
+    public void check(Id entry) {
+      members.find(entry).ifPresent(ClientRing.this::probe);
+    }
+
+    @Override
+    public void suspected(Peer member) {
+      reportSuspicion(member);
+    }
+
+    @Override
+    public void dead(Peer member) {
+      died(member);
+    }
+
+    @Override
+    public void cutOff(Peer member) {
+      contact = contact.filter(present -> !isContact(member));
+      if (contact.isEmpty()) {
+        search.start();
+      }
+    }
   }
 
   /**
@@ -187,16 +199,12 @@ public final class ClientRing implements Membership {
         .ifPresent(neighbour -> world.send(neighbour, new RingMessage.Suspected(member)));
   }
 
-  private void endProbe(Peer member) {
-    Optional.ofNullable(probes.remove(member.id())).ifPresent(Timer::cancel);
-  }
-
   private boolean isContact(Peer member) {
     return contact.filter(present -> present.id().equals(member.id())).isPresent();
   }
 
   private void died(Peer member) {
-    endProbe(member);
+    probes.end(member);
     contact = contact.filter(present -> !isContact(member));
     if (members.died(member.id())) {
       remembered.failed(member.endpoint());
@@ -226,7 +234,7 @@ public final class ClientRing implements Membership {
       otherRing(from.endpoint(), new OtherRing(reply.ringId(), false), "it is in another ring");
     } else if (message instanceof LeavesReply reply) {
       search.endOutage();
-      endProbe(from);
+      probes.answered(from);
       heard(from);
       onLeaves(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {
@@ -311,12 +319,21 @@ public final class ClientRing implements Membership {
   /** One lost connection proves nothing, since the member may have closed it; a second one does. */
   @Override
   public void unreachable(Peer peer, String reason) {
-    if (probes.containsKey(peer.id())) {
+    if (probes.isInFlight(peer)) {
       reportSuspicion(peer);
       died(peer);
     } else {
       suspect(peer);
     }
+    judge(evidence -> evidence.failed(peer));
+  }
+
+  @Override
+  public void tunnelFailed(Peer peer, String reason) {
+    if (!probes.tunnelFailed(peer)) {
+      suspect(peer);
+    }
+    judge(evidence -> evidence.failed(peer));
   }
 
   @Override
@@ -460,6 +477,6 @@ public final class ClientRing implements Membership {
   @Override
   public void checkInvariants() {
     members.checkInvariants(leaves.peers());
-    Invariant.holds(isRunning || probes.isEmpty(), "a client that has stopped probes members");
+    Invariant.holds(isRunning || probes.size() == 0, "a client that has stopped probes members");
   }
 }

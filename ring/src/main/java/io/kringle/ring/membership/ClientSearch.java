@@ -66,6 +66,11 @@ final class ClientSearch {
               new JoinSearch(world, new LeavesRequest(0), STRATEGY, seeds, this::contactPoints));
       running.get().start();
     }
+    // The remembered addresses may all drop packets, and must not keep the seeds waiting.
+    List<Endpoint> all = seeds.addresses();
+    if (!all.isEmpty() && contactPoints().size() > all.size() + STRATEGY.concurrency()) {
+      world.contact(all.get(world.random().nextInt(all.size())), new LeavesRequest(0));
+    }
   }
 
   void stop() {

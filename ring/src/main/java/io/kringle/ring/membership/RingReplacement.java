@@ -1,11 +1,15 @@
 package io.kringle.ring.membership;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,6 +18,9 @@ import java.util.stream.Stream;
  * is so when an address has passed to another ring during the outage, and each of the last known
  * members has since failed to respond. A seed that was in another ring all along proves nothing,
  * unless all seeds are, and the outage lasts.
+ *
+ * <p>A client that needs an entry address, or has reached no member since its start, may never have
+ * found its ring at the advertised addresses. It therefore also requires another ring at a seed.
  *
  * <p>Invariant: each set holds only seeds, remembered peers and last known members.
  */
@@ -35,19 +42,48 @@ final class RingReplacement {
   /** The members that have not failed since the suspicion arose. */
   private final Set<Endpoint> awaited;
 
+  /** The same for the members that the client reaches through an entry address. */
+  private final Map<Id, Peer> awaitedAtEntries = new LinkedHashMap<>();
+
+  private final boolean needsSeed;
   private boolean isSuspected;
 
   RingReplacement(World world, Seeds seeds, List<Peer> reported, RememberedPeers remembered) {
     this.world = world;
     this.seeds = seeds;
-    members =
+    List<Peer> known =
         (reported.isEmpty() ? lastAlive(remembered) : reported.stream())
+            .filter(member -> member.endpoint().isDialable())
+            .toList();
+    members =
+        known.stream()
+            .filter(member -> entryAddress(member).isEmpty())
             .map(Peer::endpoint)
-            .filter(Endpoint::isDialable)
             .toList();
     begun = world.now();
     notForeign = new LinkedHashSet<>(members);
     awaited = new LinkedHashSet<>(members);
+    for (Peer member : known) {
+      entryAddress(member)
+          .ifPresent(
+              entry -> {
+                notForeign.add(entry);
+                awaitedAtEntries.put(member.id(), member);
+              });
+    }
+    needsSeed =
+        !seeds.configured().isEmpty() && (reported.isEmpty() || !awaitedAtEntries.isEmpty());
+  }
+
+  private Optional<Endpoint> entryAddress(Peer member) {
+    return world.links().entryAddress(member.id());
+  }
+
+  /** Notes a lost connection or a failed dial. */
+  void failed(Peer member) {
+    if (isSuspected) {
+      awaitedAtEntries.remove(member.id());
+    }
   }
 
   /** Returns the peers of an earlier run, without those that were known to be dead. */
@@ -76,12 +112,17 @@ final class RingReplacement {
     boolean isLong = world.now() - begun >= LONG_OUTAGE.toNanos();
     List<Endpoint> all = seeds.addresses();
     boolean isEvidence =
-        notForeign.contains(address) || (isLong && !all.isEmpty() && foreign.containsAll(all));
+        (foreign.stream().anyMatch(notForeign::contains)
+                && (!needsSeed || foreign.stream().anyMatch(seeds::contains)))
+            || (isLong && !all.isEmpty() && foreign.containsAll(all));
     if (isEvidence && !isSuspected) {
       isSuspected = true;
       members.stream()
           .filter(member -> !member.equals(address))
           .forEach(member -> world.contact(member, new RingMessage.LeavesRequest(0)));
+      awaitedAtEntries
+          .values()
+          .forEach(member -> world.send(member, new RingMessage.LeavesRequest(0)));
     }
     if (isSuspected) {
       awaited.remove(address);
@@ -89,7 +130,7 @@ final class RingReplacement {
   }
 
   boolean isCertain() {
-    return isSuspected && awaited.isEmpty();
+    return isSuspected && awaited.isEmpty() && awaitedAtEntries.isEmpty();
   }
 
   /** Returns the addresses at which another ring has responded. */

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Links;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.membership.RingMessage.LeavesReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -115,6 +117,49 @@ final class ClientRingReplacementTest extends OneNode {
     foreign(SEED);
     silent(NEAR, FAR);
 
+    assertThat(replaced).hasSize(1);
+  }
+
+  /** Lets the client find its ring again, reach it only at the seed, and then lose that too. */
+  private void loseTheOnlyAddress() {
+    world.setLinks(
+        new Links() {
+          @Override
+          public Optional<Endpoint> entryAddress(Id member) {
+            return Optional.of(SEED);
+          }
+        });
+    client.heard(FAR);
+    respond();
+    loseTunnels();
+  }
+
+  private void loseTunnels() {
+    for (Peer member : List.of(NEAR, NEAR, NEAR, FAR, FAR, FAR)) {
+      client.tunnelFailed(member, "connection reset");
+    }
+  }
+
+  @Test
+  void anotherRingAtAnAddressThatNeverWorkedIsNoReplacement() {
+    loseTheOnlyAddress();
+    silent(NEAR, FAR);
+    foreign(FAR.endpoint());
+    silent(NEAR);
+    loseTunnels();
+
+    assertThat(replaced).isEmpty();
+    assertThat(client.failed()).isZero();
+  }
+
+  @Test
+  void anotherRingAtTheOnlyAddressIsAReplacementOnceNoTunnelWorks() {
+    loseTheOnlyAddress();
+    foreign(SEED);
+    silent(NEAR, FAR);
+    assertThat(replaced).isEmpty();
+
+    loseTunnels();
     assertThat(replaced).hasSize(1);
   }
 }

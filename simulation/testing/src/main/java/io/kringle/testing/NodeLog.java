@@ -109,6 +109,12 @@ final class NodeLog {
     }
 
     @Override
+    public void tunnelFailed(Peer peer, String reason) {
+      add("--", peer, reason);
+      stack.tunnelFailed(peer, reason);
+    }
+
+    @Override
     public void contactFailed(Endpoint endpoint, String reason) {
       add("--", endpoint, reason);
       stack.contactFailed(endpoint, reason);

@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -153,17 +154,29 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
   public int add(Map<String, ?> settings) {
+    return add(settings, newDirectory());
+  }
+
+  private SimulatedDirectory newDirectory() {
+    return new SimulatedDirectory(Id.random(random), random.split());
+  }
+
+  private int add(Map<String, ?> settings, SimulatedDirectory directory) {
     Map<String, Object> named = new LinkedHashMap<>(settings);
     if (String.valueOf(settings.get("client")).equals("true")) {
       // The default, the host name, would make the messages differ between machines.
       named.putIfAbsent("name", "client" + members.size());
     }
     NodeConfig config = host.config(named);
-    SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
     simulation.setTimeOfDay(directory.id(), ahead);
     members.add(
         new SimulatedMember<>(
-            members.size(), config, directory, host, seeds.ofNew(config), application));
+            members.size(),
+            config,
+            directory,
+            host,
+            seeds.ofNew(config, directory.id()),
+            application));
     return members.size() - 1;
   }
 
@@ -180,6 +193,16 @@ public final class SimulatedRing<S> implements AutoCloseable {
     int client = addClient();
     simulation.setGrant(member(client).id(), grant);
     return client;
+  }
+
+  /**
+   * Starts a new client that can dial only a load balancer before the members, and returns its
+   * number. Each of its connections breaks when the member that it passes through goes down.
+   */
+  public int addClientWithOneAddress() {
+    SimulatedDirectory directory = newDirectory();
+    simulation.balancer().confine(Endpoint.ofClient(directory.id()));
+    return add(Map.of("client", true), directory);
   }
 
   /** Kills a node as {@code kill -9} does. Its peers notice, and its durable data survives. */
@@ -429,6 +452,10 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   private Collection<Id> ids(Collection<Integer> nodes) {
     return nodes.stream().map(node -> member(node).id()).toList();
+  }
+
+  Simulation simulation() {
+    return simulation;
   }
 
   SimulatedMember<S> member(int node) {

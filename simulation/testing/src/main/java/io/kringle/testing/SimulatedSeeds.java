@@ -2,6 +2,8 @@ package io.kringle.testing;
 
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.testkit.SimulatedBalancer;
 import io.kringle.testkit.Simulation;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,17 +15,22 @@ final class SimulatedSeeds {
 
   private final List<? extends SimulatedMember<?>> nodes;
   private final boolean hasName;
+  private final SimulatedBalancer balancer;
 
   SimulatedSeeds(List<? extends SimulatedMember<?>> nodes, Simulation simulation, boolean hasName) {
     this.nodes = nodes;
     this.hasName = hasName;
+    this.balancer = simulation.balancer();
     if (hasName) {
       simulation.dns().publishUnreliably(NAME, () -> members(SimulatedMember::isUp));
     }
   }
 
   /** Returns the seeds of a node without a ring. It gets none if it has to found one alone. */
-  List<Endpoint> ofNew(NodeConfig config) {
+  List<Endpoint> ofNew(NodeConfig config, Id id) {
+    if (balancer.confines(Endpoint.ofClient(id))) {
+      return List.of(SimulatedBalancer.ADDRESS);
+    }
     List<Endpoint> active = members(SimulatedMember::isActive);
     return hasName && (!active.isEmpty() || config.expect() > 0)
         ? List.of(NAME)
@@ -35,7 +42,9 @@ final class SimulatedSeeds {
     if (hasName) {
       node.changeAddress();
     }
-    return hasName && node.remembersRing() ? List.of(NAME) : ofNew(node.config());
+    return hasName && node.remembersRing() && !balancer.confines(node.endpoint())
+        ? List.of(NAME)
+        : ofNew(node.config(), node.id());
   }
 
   private List<Endpoint> members(Predicate<SimulatedMember<?>> which) {

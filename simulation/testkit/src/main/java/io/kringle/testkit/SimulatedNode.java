@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,10 @@ public final class SimulatedNode {
     stack().unreachable(other, reason);
   }
 
+  void tunnelFailed(Peer other, String reason) {
+    stack().tunnelFailed(other, reason);
+  }
+
   void contactFailed(Endpoint endpoint, String reason) {
     stack().contactFailed(endpoint, reason);
   }
@@ -113,6 +118,17 @@ public final class SimulatedNode {
     @Override
     public Links links() {
       return this;
+    }
+
+    @Override
+    public Optional<Endpoint> entryAddress(Id member) {
+      return Optional.of(SimulatedBalancer.ADDRESS)
+          .filter(any -> simulation.balancer().confines(peer.endpoint()));
+    }
+
+    @Override
+    public Optional<Id> entryMember(Id member) {
+      return simulation.balancer().entry(peer.id(), member);
     }
 
     @Override

@@ -36,6 +36,7 @@ public final class Simulation {
   private final long seed;
   private final SimulatedNetwork network;
   private final SimulatedDns dns;
+  private final SimulatedBalancer balancer = new SimulatedBalancer(this);
   private final UnaryOperator<Message> wire;
   private final EventCalendar events = new EventCalendar();
   private final Map<Id, SimulatedNode> nodes = new LinkedHashMap<>();
@@ -175,6 +176,11 @@ public final class Simulation {
     return dns;
   }
 
+  /** Returns the load balancer, to put clients behind it. */
+  public SimulatedBalancer balancer() {
+    return balancer;
+  }
+
   public long seed() {
     return seed;
   }
@@ -206,6 +212,7 @@ public final class Simulation {
             peer,
             clock(peer.id()),
             new SplittableRandom(seed ^ peer.id().hashCode() * 0x9E3779B97F4A7C15L ^ now));
+    balancer.started(peer.id());
     nodes.put(peer.id(), node);
     places.putIfAbsent(peer.id(), places.size());
     gone.remove(peer.endpoint());
@@ -222,9 +229,10 @@ public final class Simulation {
   /** Kills a node as {@code kill -9} does. Its peers notice the broken connections. */
   public void kill(Id id) {
     SimulatedNode node = halt(id);
+    balancer.stopped(node, false);
     for (Peer peer : node.connections()) {
       SimulatedNode other = nodes.get(peer.id());
-      if (other != null && network.passes(id, peer.id())) {
+      if (other != null && network.passes(id, peer.id()) && !balancer.connects(node.peer(), peer)) {
         schedule(
             network.latency(id, peer.id()),
             other,
@@ -235,7 +243,9 @@ public final class Simulation {
 
   /** Stops a node as a power cut does, without notice to its peers. */
   public void vanish(Id id) {
-    gone.add(halt(id).peer().endpoint());
+    SimulatedNode node = halt(id);
+    gone.add(node.peer().endpoint());
+    balancer.stopped(node, true);
   }
 
   private SimulatedNode halt(Id id) {
@@ -312,6 +322,11 @@ public final class Simulation {
 
   void transmit(SimulatedNode from, Peer to, Message message) {
     messages++;
+    if (balancer.connects(from.peer(), to)) {
+      balancer.send(
+          from, to, Optional.ofNullable(nodes.get(to.id())).filter(SimulatedNode::isUp), message);
+      return;
+    }
     SimulatedNode target = find(from, to);
     if (target == null) {
       refuse(from, to);
@@ -335,7 +350,9 @@ public final class Simulation {
   void transmit(SimulatedNode from, Endpoint to, Message message) {
     messages++;
     SimulatedNode target = listening.get(to);
-    if (target != null) {
+    if (balancer.confines(from.peer().endpoint())) {
+      balancer.contact(from, to, message);
+    } else if (target != null) {
       deliver(from, target, message, () -> from.contactFailed(to, "no answer"));
     } else if (gone.contains(to)) {
       schedule(
@@ -380,6 +397,25 @@ public final class Simulation {
     Message received = wire.apply(message);
     for (long arrival : network.arrivals(now, link, received)) {
       schedule(arrival - now, target, () -> arrive(from.peer(), target, received));
+    }
+  }
+
+  /** Delivers a message if the node in the middle runs and the tunnel is still open by then. */
+  void deliverThrough(
+      SimulatedNode from,
+      SimulatedNode entry,
+      SimulatedNode target,
+      Message message,
+      BooleanSupplier isOpen) {
+    Message received = wire.apply(message);
+    Runnable passOn =
+        () -> {
+          if (isOpen.getAsBoolean()) {
+            schedule(0, target, () -> arrive(from.peer(), target, received));
+          }
+        };
+    for (long arrival : network.arrivals(now, from.link(target), received)) {
+      schedule(arrival - now, entry == from ? target : entry, passOn);
     }
   }
 

@@ -11,6 +11,9 @@ final class BenchNode {
 
   public static void main(String[] given) throws IOException {
     List<String> settings = List.of(given).subList(2, given.length);
+    if (PrivateName.isUsedBy(settings)) {
+      PrivateName.install();
+    }
     try (Kringle node = BenchRing.builder(settings).seeds(given[1]).startAndWait()) {
       UnaryOperator<String> commands = UnaryOperator.identity();
       switch (NodeRole.valueOf(given[0])) {

@@ -100,6 +100,9 @@ final class BenchRing implements AutoCloseable {
     all.add("durability=" + durability);
     all.add("security.mode=" + security);
     all.add(String.format(Locale.ROOT, "id=%02x", (2 * slot + 1) * 128 / slots) + ZEROS);
+    if (PrivateName.isInstalled()) {
+      all.addAll(PrivateName.settings());
+    }
     if (!durability.equals("memory")) {
       all.add("data=" + directory.resolve("node-" + slot));
     }
@@ -151,11 +154,11 @@ final class BenchRing implements AutoCloseable {
 
   /** Starts a client node in this process. */
   Kringle startClient() {
-    return Kringle.builder()
-        .client()
-        .set("security.mode", security)
-        .seeds(node.endpoint())
-        .startAndWait();
+    return startClient(node.endpoint());
+  }
+
+  Kringle startClient(String seed) {
+    return Kringle.builder().client().set("security.mode", security).seeds(seed).startAndWait();
   }
 
   List<String> ids() {

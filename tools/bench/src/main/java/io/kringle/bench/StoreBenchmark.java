@@ -2,6 +2,7 @@ package io.kringle.bench;
 
 import io.kringle.Kringle;
 import io.kringle.KringleStore;
+import io.kringle.PeerInfo;
 import io.kringle.Update;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
@@ -21,6 +22,9 @@ import java.util.function.Supplier;
  * and number of keys. The operations take turns, and the median round of each counts. Besides
  * {@code get}, {@code put} and the conditional {@code update} of many keys, there are {@code
  * increment} and {@code contend}, which update one key, and a {@code scan} of ten keys.
+ *
+ * <p>With {@code --client one-address}, a client that can dial only one member takes turns with a
+ * direct client, and must reach {@value #ONE_ADDRESS_TARGET} of its rate.
  */
 public final class StoreBenchmark {
   private static final String DEFAULTS =
@@ -35,6 +39,7 @@ public final class StoreBenchmark {
   private static final String PREFIX = "key-42/";
 
   private static final int SCANNED = 10;
+  private static final double ONE_ADDRESS_TARGET = 0.6;
 
   private final Kringle node;
   private final KringleStore store;
@@ -52,12 +57,19 @@ public final class StoreBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
+    boolean hasOneAddress = options.text("client").equals("one-address");
+    if (hasOneAddress) {
+      PrivateName.install();
+    }
+    boolean holds = true;
     int nodes = options.number("nodes");
     String security = options.text("security");
     for (String durability : options.texts("durability")) {
       try (BenchRing ring = new BenchRing(NodeRole.PLAIN, durability, nodes, nodes, security)) {
         ring.awaitReplicated();
-        if (Boolean.parseBoolean(options.text("client"))) {
+        if (hasOneAddress) {
+          holds &= compareWithOneAddress(ring, options, durability);
+        } else if (Boolean.parseBoolean(options.text("client"))) {
           try (Kringle client = ring.startClient()) {
             new StoreBenchmark(client, options).measure(durability);
           }
@@ -66,6 +78,71 @@ public final class StoreBenchmark {
         }
       }
     }
+    if (!holds) {
+      System.exit(1);
+    }
+  }
+
+  /** The entry is a member in a child process, where the members' name still resolves. */
+  private static boolean compareWithOneAddress(
+      BenchRing ring, BenchOptions options, String durability)
+      throws IOException, InterruptedException {
+    String entry =
+        ring.node().members().list().await().members().stream()
+            .filter(member -> !member.id().equals(ring.node().id()))
+            .map(member -> PrivateName.address(member.endpoint()))
+            .findFirst()
+            .orElseThrow();
+    try (Kringle direct = ring.startClient()) {
+      StoreBenchmark baseline = new StoreBenchmark(direct, options);
+      baseline.keys = options.number("keys");
+      Load.preload(SCANNED, number -> direct.store().put(PREFIX + number, baseline.value));
+      Load.preload(baseline.keys, number -> direct.store().put("key-" + number, baseline.value));
+      PrivateName.setVisible(false);
+      try (Kringle confined = ring.startClient(entry)) {
+        StoreBenchmark tunnelled = new StoreBenchmark(confined, options);
+        tunnelled.keys = baseline.keys;
+        return tunnelled.compareWith(baseline, durability);
+      } finally {
+        PrivateName.setVisible(true);
+      }
+    }
+  }
+
+  private boolean compareWith(StoreBenchmark direct, String durability)
+      throws InterruptedException {
+    direct.rounds(options.number("warm-up"), Load.SATURATING);
+    rounds(options.number("warm-up"), Load.SATURATING);
+    boolean holds = true;
+    for (int inFlight : options.numbers("in-flight")) {
+      for (String what : options.texts("what")) {
+        List<double[]> rates =
+            Rounds.run(
+                options.number("rounds"),
+                () -> new double[] {direct.rate(what, inFlight), rate(what, inFlight)});
+        double ratio = Rounds.median(rates, pair -> pair[1] / pair[0]);
+        holds &=
+            new ResultLine()
+                .add("what=%s durability=%s in-flight=%d", what, durability, inFlight)
+                .add("direct=%.0f/s", Rounds.median(rates, pair -> pair[0]))
+                .add("one-address=%.0f/s", Rounds.median(rates, pair -> pair[1]))
+                .add("tunnels=%d direct-tunnels=%d", tunnels(), direct.tunnels())
+                .add("ratio=%.2f target=%.1f", ratio, ONE_ADDRESS_TARGET)
+                .printVerdict(
+                    ratio >= ONE_ADDRESS_TARGET && tunnels() > 0 && direct.tunnels() == 0);
+      }
+    }
+    return holds;
+  }
+
+  private double rate(String what, int inFlight) throws InterruptedException {
+    return BenchRing.drive(node, inFlight, options.millis("millis"), operation(what)).rate();
+  }
+
+  private long tunnels() {
+    return node.peers().list().await().stream()
+        .filter(peer -> peer.path() == PeerInfo.Path.RELAYED)
+        .count();
   }
 
   private void measure(String durability) throws InterruptedException {

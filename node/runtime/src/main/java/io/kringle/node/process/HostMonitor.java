@@ -65,6 +65,8 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
         .counter("transport.dropped.full", stats.droppedFull())
         .counter("transport.dropped.too.large", stats.droppedTooLarge())
         .counter("transport.malformed", stats.malformed())
+        .gauge("transport.tunnels", stats.tunnels())
+        .counter("transport.refused.tunnels", stats.refusedTunnels())
         .counter("transport.dial.backs", stats.dialBacks())
         .counter("transport.refused.handshakes", stats.refusedHandshakes());
   }

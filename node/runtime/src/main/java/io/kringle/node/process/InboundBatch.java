@@ -57,6 +57,11 @@ final class InboundBatch implements Inbound {
   }
 
   @Override
+  public void tunnelFailed(Peer peer, String reason) {
+    add(stack -> stack.tunnelFailed(peer, reason));
+  }
+
+  @Override
   public void contactFailed(Endpoint endpoint, String reason) {
     add(stack -> stack.contactFailed(endpoint, reason));
   }

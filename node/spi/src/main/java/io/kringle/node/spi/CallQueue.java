@@ -419,7 +419,13 @@ public final class CallQueue {
     public void enter(ProtocolStack stack) {
       index = entered.size();
       entered.add(this);
-      request.accept(stack, this::answer);
+      request.accept(
+          stack,
+          result ->
+              answer(
+                  result instanceof Result.Failed<T> failed
+                      ? Result.failed(stack.explain(failed.failure()))
+                      : result));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
@@ -61,4 +62,9 @@ public interface ProtocolStack extends Inbound {
   MetricsSnapshot metrics();
 
   Health health();
+
+  /** Adds the members that this node cannot reach to a failure that they may have caused. */
+  default Failure explain(Failure failure) {
+    return failure;
+  }
 }

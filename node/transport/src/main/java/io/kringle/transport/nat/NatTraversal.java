@@ -195,12 +195,12 @@ public final class NatTraversal implements NodeLookup {
     Peer caller = call.caller();
     if (call.ticket().isPresent()) {
       context.sockets().joinCircuit(caller.id(), member.endpoint(), call.ticket().get(), why -> {});
+    } else if (caller.endpoint().isDialable()) {
+      candidates.admitAdvertised(caller).forEach(to -> context.sockets().callBack(caller.id(), to));
     } else {
-      List<Endpoint> addresses =
-          caller.endpoint().isDialable()
-              ? candidates.admitAdvertised(caller)
-              : candidates.admit(caller.id(), call.addresses());
-      addresses.forEach(to -> context.sockets().dial(caller.id(), to, why -> {}));
+      candidates
+          .admit(caller.id(), call.addresses())
+          .forEach(to -> context.sockets().dial(caller.id(), to, why -> {}));
     }
   }
 

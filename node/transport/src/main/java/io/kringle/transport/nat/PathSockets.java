@@ -35,6 +35,11 @@ public interface PathSockets {
   /** Dials an address from any port; {@code failed} runs only if no connection results. */
   void dial(Id peer, Endpoint address, Consumer<String> failed);
 
+  /** Dials a member that has called this node, by any route that leads to it. */
+  default void callBack(Id member, Endpoint advertised) {
+    dial(member, advertised, reason -> {});
+  }
+
   /**
    * Dials an address from the listening port while the peer does the same, and repeats a refused
    * attempt until the timeout. If both dials meet, the lower id takes the part of the TLS server.

@@ -32,7 +32,7 @@ final class ConnectionQuota {
   /** Handshakes are limited per address, because each costs milliseconds of CPU time. */
   static final int HANDSHAKE_BURST = 100;
 
-  private static final int HANDSHAKES_PER_SECOND = 50;
+  static final int HANDSHAKES_PER_SECOND = 50;
 
   private static final int RESERVED_PART = 4;
 
@@ -44,6 +44,12 @@ final class ConnectionQuota {
       new KeyedRateLimiter<>(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST);
   private final Map<Id, Peer> pinned = new LinkedHashMap<>();
   private Supplier<? extends Collection<Peer>> toPin = List::of;
+
+  private record Source(Optional<InetAddress> address, boolean isTunnel) {
+    static Source of(Connection accepted) {
+      return new Source(accepted.remote(), Tunnels.isTunnelled(accepted));
+    }
+  }
 
   /** {@code isIdle} tells whether nothing is queued, and {@code retire} closes gracefully. */
   ConnectionQuota(
@@ -82,13 +88,14 @@ final class ConnectionQuota {
 
   /**
    * Frees a slot for a handshake if necessary, by refusing the oldest handshake of the address that
-   * has the most. So a flooding address displaces only itself.
+   * has the most. So a flooding address displaces only itself. Clients in tunnels count apart from
+   * the member that forwards them.
    */
   void beginHandshake() {
-    Map<Optional<InetAddress>, List<Connection>> greeting =
+    Map<Source, List<Connection>> greeting =
         connections.stream()
             .filter(ConnectionQuota::isHalfOpen)
-            .collect(groupingBy(Connection::remote, LinkedHashMap::new, toList()));
+            .collect(groupingBy(Source::of, LinkedHashMap::new, toList()));
     int all = greeting.values().stream().mapToInt(List::size).sum();
     if (all >= config.limits().maxHandshakes()) {
       List<Connection> most = Collections.max(greeting.values(), Comparator.comparing(List::size));

@@ -17,6 +17,7 @@ import io.kringle.ring.UnknownMessage;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.kringle.transport.tcp.handshake.Handshake;
+import io.kringle.transport.tcp.tunnel.TunnelServer;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -58,7 +59,7 @@ final class Connections implements ConnectionListener {
     this.context = context;
     this.sockets = sockets;
     this.links = links;
-    this.sides = new SideLinks(context, sockets, this::bind);
+    this.sides = new SideLinks(context, sockets, links.tunnels, this::bind);
     this.quota = new ConnectionQuota(context.config(), connections, links::isIdle, links::retire);
     this.duplicates = new DuplicateIdResolver(context, links, quota);
     this.dialBacks = new DialBacks(context, sockets, this::reached);
@@ -76,7 +77,7 @@ final class Connections implements ConnectionListener {
   }
 
   private void begin(Connection connection, Endpoint to, Optional<Id> wanted, boolean tls) {
-    Optional<ConnectionEnd> refused = refusals.recent(to, System.nanoTime());
+    Optional<ConnectionEnd> refused = refusals.recent(destination(to, wanted), System.nanoTime());
     if (refused.isPresent() && !closed) {
       connections.add(connection);
       connection.markEnded(refused.get());
@@ -89,15 +90,22 @@ final class Connections implements ConnectionListener {
       connection.fail(closed ? "shutting down" : full.get());
       closed(connection);
     } else {
-      sockets.open(
+      links.tunnels.open(
           to,
+          wanted,
           Sockets.From.PREFERRED,
           channel -> sockets.encryption.dial(channel, to, tls, connection),
-          failure -> {
-            connection.fail(failure.reason());
+          reason -> {
+            connection.fail(reason);
             closed(connection);
           });
     }
+  }
+
+  /** A refusal by a stranger at a member's address does not apply to a tunnel to that member. */
+  private RefusalCache.Destination destination(Endpoint to, Optional<Id> wanted) {
+    return new RefusalCache.Destination(
+        to, wanted.filter(id -> links.tunnels.mayReroute(to, wanted)));
   }
 
   Connection accept(Channel channel) {
@@ -154,6 +162,10 @@ final class Connections implements ConnectionListener {
 
   @Override
   public Optional<String> refusal(Connection connection, Peer peer) {
+    if (!peer.isClient() && TunnelServer.isForwarded(connection.channel())) {
+      // It would count against the connections of the forwarding member's address.
+      return Optional.of("only clients may connect through a tunnel");
+    }
     return peer.isClient()
         ? quota.clientRefusal()
         : quota.refusal(Optional.of(peer.id()), connection.remote());
@@ -250,7 +262,12 @@ final class Connections implements ConnectionListener {
     dialBacks.closed(connection);
     connection
         .dialledEndpoint()
-        .ifPresent(to -> refusals.note(to, connection.end(), System.nanoTime()));
+        .ifPresent(
+            to ->
+                refusals.note(
+                    destination(to, connection.handshake.wanted()),
+                    connection.end(),
+                    System.nanoTime()));
     if (connection.end() instanceof ConnectionEnd.Duplicate copy && !closed) {
       context.inbound().duplicateDetected(copy.reason());
     }

@@ -61,6 +61,11 @@ final class HandshakeHandler {
     return connection.channel();
   }
 
+  /** Returns the node that this dial is meant for; empty for any. */
+  Optional<Id> wanted() {
+    return wanted;
+  }
+
   /** Makes this dial ask for a side connection of the named protocol. */
   void requestSide(String protocol) {
     side = Optional.of(protocol);

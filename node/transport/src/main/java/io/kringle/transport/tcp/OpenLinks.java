@@ -5,7 +5,10 @@ import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links;
+import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
+import io.kringle.transport.tcp.tunnel.Route;
+import io.kringle.transport.tcp.tunnel.TunnelClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -70,9 +73,25 @@ final class OpenLinks implements Links {
     Optional<Endpoint> address =
         advertised.isDialable()
             ? Optional.of(advertised)
-            : Sockets.remote(open.channel()).filter(any -> !open.path.isRelayed());
-    return new Link(
-        open.peer(), open.path.kind(), address.stream().toList(), open.path.roundTrip());
+            : Sockets.remote(open.channel()).filter(any -> kind(open) != PathKind.RELAYED);
+    return new Link(open.peer(), kind(open), address.stream().toList(), open.path.roundTrip());
+  }
+
+  /** Returns the path of a connection. A tunnel counts as relayed. */
+  static PathKind kind(Connection open) {
+    return Tunnels.isTunnelled(open) ? PathKind.RELAYED : open.path.kind();
+  }
+
+  @Override
+  public Optional<Endpoint> entryAddress(Id member) {
+    return links.tunnels.entryFor(member);
+  }
+
+  @Override
+  public Optional<Id> entryMember(Id member) {
+    return links
+        .current(member)
+        .map(open -> TunnelClient.routeOf(open.channel()).map(Route::entry).orElse(member));
   }
 
   @Override

@@ -25,6 +25,7 @@ final class PeerLinks {
   private final TransportContext context;
   private final Map<Id, PeerLink> links = new LinkedHashMap<>();
   private final PendingDials contacts;
+  final Tunnels tunnels;
   final Connections connections;
   final RevocationGossip revocations;
   private ConnectionListener.@Nullable PathFinder paths;
@@ -37,6 +38,7 @@ final class PeerLinks {
         new RevocationGossip(
             context.authenticator(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
+    this.tunnels = new Tunnels(context, sockets, this);
     this.connections = new Connections(context, sockets, this);
     this.contacts = new PendingDials(context, to -> connections.dial(to, Optional.empty(), false));
   }
@@ -132,6 +134,7 @@ final class PeerLinks {
     if (paths != null) {
       paths.accepted(channel, connection);
     }
+    tunnels.accepted(channel, connection);
   }
 
   /** Whether a connection is the current one of its link, and nothing is queued for it. */
@@ -164,6 +167,7 @@ final class PeerLinks {
     if (link.dialling() == connection) {
       link.setDialling(null);
     }
+    tunnels.opened(connection);
     link.settle(connection).ifPresent(this::report);
     if (paths != null && link.current() == connection) {
       paths.opened(connection);
@@ -225,7 +229,15 @@ final class PeerLinks {
 
   private void report(Connection connection) {
     if (!closed && connection.reportOnce()) {
-      context.inbound().unreachable(connection.peer(), connection.end().reason());
+      report(connection.peer(), connection.end().reason());
+    }
+  }
+
+  private void report(Peer peer, String reason) {
+    if (tunnels.isFailureInDoubt(peer.id())) {
+      context.inbound().tunnelFailed(peer, reason);
+    } else {
+      context.inbound().unreachable(peer, reason);
     }
   }
 
@@ -242,7 +254,7 @@ final class PeerLinks {
       link.dropQueue();
       links.remove(link.peer().id(), link);
       if (!closed) {
-        context.inbound().unreachable(link.peer(), reason);
+        report(link.peer(), reason);
       }
     }
   }
@@ -300,6 +312,7 @@ final class PeerLinks {
       link.dropQueue();
     }
     contacts.dropQueues();
+    tunnels.close();
     connections.close(done);
   }
 }

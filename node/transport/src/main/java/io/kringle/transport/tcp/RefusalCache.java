@@ -2,6 +2,7 @@ package io.kringle.transport.tcp;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,11 +17,14 @@ final class RefusalCache {
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final int MAX_ENTRIES = 1_024;
 
-  private final Map<Endpoint, Refused> refused = new BoundedMap<>(MAX_ENTRIES);
+  private final Map<Destination, Refused> refused = new BoundedMap<>(MAX_ENTRIES);
+
+  /** An address, and the member that was asked for if the dial could go elsewhere. */
+  record Destination(Endpoint address, Optional<Id> member) {}
 
   private record Refused(ConnectionEnd end, long at) {}
 
-  void note(Endpoint to, ConnectionEnd end, long now) {
+  void note(Destination to, ConnectionEnd end, long now) {
     boolean isLasting =
         end instanceof ConnectionEnd.Refused || end instanceof ConnectionEnd.Untrusted;
     if (isLasting && !refused.containsKey(to)) {
@@ -28,7 +32,7 @@ final class RefusalCache {
     }
   }
 
-  Optional<ConnectionEnd> recent(Endpoint to, long now) {
+  Optional<ConnectionEnd> recent(Destination to, long now) {
     Refused known = refused.get(to);
     if (known != null && now - known.at() > TTL.toNanos()) {
       refused.remove(to);

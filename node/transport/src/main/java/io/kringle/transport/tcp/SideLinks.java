@@ -36,6 +36,7 @@ final class SideLinks implements ConnectionListener {
   private final TransportContext context;
   private final Sockets sockets;
   private final Consumer<Connection> onOpen;
+  private final Tunnels tunnels;
 
   /** The connections whose channels are still on this event loop. */
   private final Set<Connection> greeting = new LinkedHashSet<>();
@@ -59,10 +60,12 @@ final class SideLinks implements ConnectionListener {
       CompletableFuture<Channel> opened) {}
 
   /** {@code onOpen} sees each connection before it leaves this event loop. */
-  SideLinks(TransportContext context, Sockets sockets, Consumer<Connection> onOpen) {
+  SideLinks(
+      TransportContext context, Sockets sockets, Tunnels tunnels, Consumer<Connection> onOpen) {
     this.onOpen = onOpen;
     this.context = context;
     this.sockets = sockets;
+    this.tunnels = tunnels;
   }
 
   void relayThrough(Relay circuits) {
@@ -96,7 +99,12 @@ final class SideLinks implements ConnectionListener {
     if (relay != null && !to.endpoint().isDialable()) {
       relay.connectSide(to, connection, reason -> abort(connection, reason));
     } else {
-      sockets.connect(to.endpoint(), connection, failure -> abort(connection, failure.reason()));
+      tunnels.open(
+          to.endpoint(),
+          Optional.of(to.id()),
+          Sockets.From.ANY,
+          channel -> sockets.encryption.dial(channel, to.endpoint(), false, connection),
+          reason -> abort(connection, reason));
     }
   }
 

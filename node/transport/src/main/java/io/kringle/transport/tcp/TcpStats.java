@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param droppedTooLarge messages dropped because they exceed the frame size
  * @param malformed invalid frames; each closed its connection
  * @param dialBacks advertised addresses that this node has dialled back
+ * @param tunnels connections of clients that this member currently passes on to other members
+ * @param refusedTunnels requests for a member that this node could not serve
  * @param refusedHandshakes connections refused by either side
  * @param lastRefusal the reason of the latest refusal
  */
@@ -27,5 +29,7 @@ public record TcpStats(
     long droppedTooLarge,
     long malformed,
     long dialBacks,
+    int tunnels,
+    long refusedTunnels,
     long refusedHandshakes,
     Optional<String> lastRefusal) {}

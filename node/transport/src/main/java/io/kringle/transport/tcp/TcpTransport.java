@@ -14,6 +14,7 @@ import io.kringle.ring.Peer;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.nat.NatConfig;
 import io.kringle.transport.nat.NatTraversal;
+import io.kringle.transport.nat.NodeLookup;
 import io.kringle.transport.tcp.path.PathMonitor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -203,6 +204,17 @@ public final class TcpTransport {
     nat.attach(paths);
   }
 
+  /**
+   * Lets a client reach members through tunnels, and a member provide them. All nodes of a ring
+   * must call it, once, before they join.
+   *
+   * @param seeds the addresses at which a client may enter, besides those that it has reached
+   * @param lookup finds the members that clients ask for; it calls back on the event loop
+   */
+  public void tunnel(List<Endpoint> seeds, NodeLookup lookup) {
+    links.tunnels.enable(seeds, lookup);
+  }
+
   /** Returns the connections, for the protocols. */
   public Links links() {
     return view;
@@ -328,7 +340,9 @@ public final class TcpTransport {
   }
 
   public TcpStats stats() {
-    return context.counters().snapshot(links.connections.all().size(), context.budget().queued());
+    return context
+        .counters()
+        .snapshot(links.connections.all().size(), context.budget().queued(), links.tunnels);
   }
 
   /**

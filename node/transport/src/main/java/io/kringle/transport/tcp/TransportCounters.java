@@ -20,7 +20,7 @@ final class TransportCounters {
     lastRefusal = Optional.of(reason);
   }
 
-  TcpStats snapshot(int connections, long queuedBytes) {
+  TcpStats snapshot(int connections, long queuedBytes, Tunnels tunnels) {
     return new TcpStats(
         connections,
         queuedBytes,
@@ -32,6 +32,8 @@ final class TransportCounters {
         droppedTooLarge,
         malformed,
         dialBacks,
+        tunnels.count(),
+        tunnels.refusals(),
         refusedHandshakes,
         lastRefusal);
   }

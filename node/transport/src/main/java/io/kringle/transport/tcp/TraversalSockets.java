@@ -13,11 +13,11 @@ import io.kringle.transport.tcp.path.CircuitSplicer;
 import io.kringle.transport.tcp.path.Preamble;
 import io.kringle.transport.tcp.path.Preamble.Kind;
 import io.kringle.transport.tcp.path.PreambleExchange;
+import io.kringle.transport.tcp.tunnel.Route;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -67,11 +67,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
     this.view = view;
     this.nat = nat;
     this.steps = steps;
-    this.splicer =
-        new CircuitSplicer(
-            context.loop(),
-            () -> sockets.newLoop(new DefaultThreadFactory("kringle-relay", true)),
-            nat::circuitClosed);
+    this.splicer = new CircuitSplicer(context.loop(), links.tunnels.splicer, nat::circuitClosed);
   }
 
   @Override
@@ -96,6 +92,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       links.retire(connection);
     } else if (connection.isDialled()
         && connection.peer().endpoint().isDialable()
+        && Tunnels.routeOf(connection).map(Route::isDirect).orElse(true)
         && sockets.missedListeningPort(connection.channel())) {
       redialFromListeningPort(connection);
     }
@@ -127,7 +124,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
         .flatMap(
             open ->
                 Sockets.remote(open.channel())
-                    .map(remote -> new Path(open.path.kind(), remote, open.isOfOwnRing())));
+                    .map(remote -> new Path(OpenLinks.kind(open), remote, open.isOfOwnRing())));
   }
 
   @Override
@@ -137,7 +134,14 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
 
   @Override
   public void dial(Id peer, Endpoint address, Consumer<String> failed) {
-    new Attempt(peer, Kind.DIAL, Optional.empty(), failed).start(address, Sockets.From.PREFERRED);
+    new Attempt(peer, Kind.DIAL, Optional.empty(), failed)
+        .start(address, Optional.empty(), Sockets.From.PREFERRED);
+  }
+
+  @Override
+  public void callBack(Id member, Endpoint advertised) {
+    new Attempt(member, Kind.DIAL, Optional.empty(), reason -> {})
+        .start(advertised, Optional.of(member), Sockets.From.PREFERRED);
   }
 
   @Override
@@ -150,7 +154,8 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       Runnable again = () -> punchUntil(peer, address, deadline);
       Consumer<String> failed =
           reason -> context.loop().schedule(again, PUNCH_RETRY_MILLIS, TimeUnit.MILLISECONDS);
-      new Attempt(peer, Kind.PUNCH, Optional.empty(), failed).start(address, Sockets.From.REQUIRED);
+      new Attempt(peer, Kind.PUNCH, Optional.empty(), failed)
+          .start(address, Optional.empty(), Sockets.From.REQUIRED);
     }
   }
 
@@ -160,7 +165,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
 
   @Override
   public void joinCircuit(Id peer, Endpoint relay, Id ticket, Consumer<String> failed) {
-    new Attempt(peer, Kind.DIAL, Optional.of(ticket), failed).start(relay, Sockets.From.ANY);
+    new Attempt(peer, Kind.DIAL, Optional.of(ticket), failed).startAtRelay(relay);
   }
 
   /** Connects a side connection through a circuit of its own. */
@@ -171,7 +176,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
             Attempt attempt =
                 new Attempt(peer.id(), Kind.SIDE, Optional.of(ok.value().id()), failed);
             attempt.connection = side;
-            attempt.start(ok.value().relay(), Sockets.From.ANY);
+            attempt.startAtRelay(ok.value().relay());
           } else if (result instanceof Result.Failed<NatTraversal.Ticket> error) {
             failed.accept(error.failure().message());
           }
@@ -215,7 +220,19 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       this.failed = failed;
     }
 
-    void start(Endpoint to, Sockets.From from) {
+    /** The relay has just issued the ticket, so this node is connected to it and knows its id. */
+    void startAtRelay(Endpoint relay) {
+      Optional<Id> member =
+          links.current().stream()
+              .map(Connection::peer)
+              .filter(each -> each.endpoint().equals(relay))
+              .map(Peer::id)
+              .findAny();
+      start(relay, member, Sockets.From.ANY);
+    }
+
+    /** {@code member} is the member that advertises the address, to which a tunnel may lead. */
+    void start(Endpoint to, Optional<Id> member, Sockets.From from) {
       if (closed || attempts.size() >= context.config().limits().maxHandshakes()) {
         inStep(() -> failed.accept("too many connection attempts are in progress"));
         return;
@@ -223,7 +240,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       attempts.add(this);
       long timeout = context.config().timeouts().handshake().toNanos();
       context.loop().schedule(() -> fail(to + " did not respond"), timeout, TimeUnit.NANOSECONDS);
-      sockets.open(to, from, opened -> begin(opened, to), failure -> fail(failure.reason()));
+      links.tunnels.open(to, member, from, opened -> begin(opened, to), this::fail);
     }
 
     private void begin(Channel opened, Endpoint to) {

@@ -64,6 +64,7 @@ final class TestNode implements Inbound, AutoCloseable {
   final List<Received> received = new CopyOnWriteArrayList<>();
   final AtomicInteger count = new AtomicInteger();
   final List<Lost> unreachable = new CopyOnWriteArrayList<>();
+  final List<Lost> tunnelFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactRefused = new CopyOnWriteArrayList<>();
   final List<CutOff> cutOff = new CopyOnWriteArrayList<>();
@@ -216,6 +217,11 @@ final class TestNode implements Inbound, AutoCloseable {
     if (nat != null) {
       nat.unreachable(peer, reason);
     }
+  }
+
+  @Override
+  public void tunnelFailed(Peer peer, String reason) {
+    tunnelFailed.add(new Lost(peer, reason));
   }
 
   @Override

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.PathKind;
+import io.kringle.ring.Peer;
 import io.kringle.transport.tcp.TestNode.Blob;
 import io.kringle.transport.tcp.TestNode.Numbered;
 import io.kringle.transport.tcp.TestNode.Secret;
@@ -214,6 +216,30 @@ class TraversalTest {
     var unused = await(dialled.toCompletableFuture()).writeAndFlush(Unpooled.buffer().writeByte(7));
 
     assertThat(await(arrived)).isEqualTo((byte) 7);
+  }
+
+  @Test
+  void clientsJoinACircuitAtARelayThatTheyReachOnlyThroughTunnels() {
+    relay = new TraversingNode(loops.next(), id -> TestNode.NOWHERE, List.of());
+    TestNode entry = TestNode.start(loops.next(), "entry");
+    TraversingNode a = new TraversingNode(loops.next(), Endpoint::ofClient, List.of(relay.self()));
+    TraversingNode b = new TraversingNode(loops.next(), Endpoint::ofClient, List.of(relay.self()));
+    Peer listening = new Peer(relay.self().id(), relay.node.endpoint(), 1);
+    for (TestNode node : List.of(relay.node, entry, a.node, b.node)) {
+      open.add(node);
+      node.on(
+          transport -> {
+            transport.tunnel(
+                List.of(entry.endpoint()), (id, done) -> done.accept(Result.ok(listening)));
+            return true;
+          });
+    }
+    eventually(() -> b.node.on(any -> !b.nat.relays().isEmpty()));
+
+    a.node.send(b.self(), new Numbered(1));
+
+    eventually(() -> b.has(new Numbered(1)));
+    assertThat(entry.stats().tunnels()).isGreaterThanOrEqualTo(4);
   }
 
   @Test

@@ -107,7 +107,10 @@ final class Fleet {
       starting.volume = inherited.remove();
     }
     machines.add(starting);
-    var unused = isClient ? ring.addClient() : ring.add();
+    // Every second client can dial only a load balancer.
+    boolean hasOneAddress = (machines.size() - members().size()) % 2 == 0;
+    var unused =
+        !isClient ? ring.add() : hasOneAddress ? ring.addClientWithOneAddress() : ring.addClient();
     return starting;
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The bytes that precede TLS on a connection that both sides may have dialled, and decide which of
  * them is the TLS server. The layout is kind (1 byte), id (20). A preamble proves nothing.
  *
- * @param id the sender's id, or a ticket
+ * @param id the sender's id, a ticket, or the id of the member that a tunnel leads to
  */
 public record Preamble(Kind kind, Id id) {
   /** The size of a preamble. */
@@ -21,7 +21,8 @@ public record Preamble(Kind kind, Id id) {
 
   /** The kinds in the order of their codes. */
   private static final List<Kind> CODES =
-      List.of(Kind.DIAL, Kind.PUNCH, Kind.SIDE, Kind.ACCEPT, Kind.TICKET);
+      List.of(
+          Kind.DIAL, Kind.PUNCH, Kind.SIDE, Kind.ACCEPT, Kind.TICKET, Kind.TUNNEL, Kind.FORWARDED);
 
   /** The role of the sender. */
   public enum Kind {
@@ -32,7 +33,11 @@ public record Preamble(Kind kind, Id id) {
     /** The sender accepted the connection, and so is the TLS server. */
     ACCEPT,
     /** Presents a ticket to a relay. The preamble for the other end of the circuit follows. */
-    TICKET
+    TICKET,
+    /** A client asks for the member with this id. */
+    TUNNEL,
+    /** A member passes on such a request. */
+    FORWARDED
   }
 
   /** Returns the kind of preamble that a buffer of at least one byte begins with, if any. */

@@ -1,7 +1,5 @@
 package io.kringle.transport.tcp.path;
 
-import io.kringle.transport.nat.Circuit;
-import io.kringle.transport.nat.RelayConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,7 +13,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies the bytes of one end of a relay's circuit to the other end. It stops reading while the
+ * Copies the bytes of one end of a circuit or tunnel to the other end. It stops reading while the
  * other end's buffer is full or the circuit is over its rate, so TCP slows the sender down.
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
@@ -27,25 +25,23 @@ final class Splice extends ChannelInboundHandlerAdapter {
   /** Frees a circuit whose ends have both vanished without closing. */
   private static final int IDLE_SECONDS = 60;
 
-  private final Circuit circuit;
+  private final Splicer.Pace pace;
   private final Channel from;
   private final Channel to;
   private boolean paused;
 
-  private Splice(Circuit circuit, Channel from, Channel to) {
-    this.circuit = circuit;
+  private Splice(Splicer.Pace pace, Channel from, Channel to) {
+    this.pace = pace;
     this.from = from;
     this.to = to;
   }
 
   /** Starts to copy in one direction. Must be called on the event loop of both channels. */
-  static void start(Circuit circuit, Channel from, Channel to) {
-    int buffer = RelayConfig.BUFFER_BYTES;
+  static void start(Splicer.Pace pace, int buffer, Channel from, Channel to) {
     from.config()
         .setWriteBufferWaterMark(new WriteBufferWaterMark(buffer / 2, buffer))
         .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));
-    from.pipeline()
-        .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS), new Splice(circuit, from, to));
+    from.pipeline().addLast(new IdleStateHandler(0, 0, IDLE_SECONDS), new Splice(pace, from, to));
     from.closeFuture()
         .addListener(
             down ->
@@ -55,7 +51,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-    long pause = circuit.pauseNanos(((ByteBuf) bytes).readableBytes(), System.nanoTime());
+    long pause = pace.pauseNanos(((ByteBuf) bytes).readableBytes(), System.nanoTime());
     to.writeAndFlush(bytes).addListener(written -> regulate());
     if (pause > 0 && !paused) {
       paused = true;

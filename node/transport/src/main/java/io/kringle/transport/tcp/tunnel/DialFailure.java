@@ -1,0 +1,9 @@
+package io.kringle.transport.tcp.tunnel;
+
+/**
+ * The reason why a member was not reached.
+ *
+ * @param isConfirmed whether another member has failed to find or dial it too. Otherwise the
+ *     failure may lie anywhere on the way
+ */
+record DialFailure(String reason, boolean isConfirmed) {}

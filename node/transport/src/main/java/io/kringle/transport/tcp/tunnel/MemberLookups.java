@@ -1,0 +1,56 @@
+package io.kringle.transport.tcp.tunnel;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.RateLimiter;
+import io.kringle.common.Result;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.transport.nat.NodeLookup;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Finds the members that clients ask for. Requests for one id share a lookup, and lookups are
+ * limited to half of the rate that other members allow, so that clients cannot use up this member's
+ * own share. Confined to the event loop.
+ */
+final class MemberLookups {
+  private static final int PER_SECOND = 50;
+  private static final int BURST = 200;
+  private static final long LIFETIME_NANOS = Duration.ofMillis(250).toNanos();
+
+  private final NodeLookup ring;
+  private final RateLimiter rate = new RateLimiter(PER_SECOND, BURST);
+  private final BoundedMap<Id, Lookup> recent = new BoundedMap<>(BURST);
+
+  private record Lookup(long begun, CompletableFuture<Result<Peer>> result) {}
+
+  MemberLookups(NodeLookup ring) {
+    this.ring = ring;
+  }
+
+  /** Fails with {@code NOT_FOUND} if the ring has no such member, or none with an address. */
+  void find(Id id, Consumer<Result<Peer>> done) {
+    long now = System.nanoTime();
+    Lookup lookup = recent.get(id);
+    if (lookup == null || now - lookup.begun() > LIFETIME_NANOS) {
+      if (!rate.tryTake(1, now)) {
+        done.accept(Result.failed(Failure.Kind.OVERLOADED, "the member has too many lookups"));
+        return;
+      }
+      CompletableFuture<Result<Peer>> result = new CompletableFuture<>();
+      lookup = new Lookup(now, result);
+      recent.putNewest(id, lookup);
+      ring.find(id, found -> result.complete(found.then(MemberLookups::requireAddress)));
+    }
+    var unused = lookup.result().thenAccept(done);
+  }
+
+  private static Result<Peer> requireAddress(Peer node) {
+    return node.endpoint().isDialable()
+        ? Result.ok(node)
+        : Result.failed(Failure.Kind.NOT_FOUND, "the node is not a member that can be dialled");
+  }
+}
