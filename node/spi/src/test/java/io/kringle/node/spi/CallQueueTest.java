@@ -9,6 +9,8 @@ import io.kringle.KringleFuture;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,14 @@ import org.junit.jupiter.api.Test;
 
 final class CallQueueTest {
   private static final int LIMIT = 3;
+
+  /** A stack that has only its default methods. */
+  private static final ProtocolStack STACK =
+      (ProtocolStack)
+          Proxy.newProxyInstance(
+              ProtocolStack.class.getClassLoader(),
+              new Class<?>[] {ProtocolStack.class},
+              InvocationHandler::invokeDefault);
 
   private final Queue<Step> steps = new ArrayDeque<>();
   private final List<Consumer<Result<String>>> entered = new ArrayList<>();
@@ -42,7 +52,7 @@ final class CallQueueTest {
 
   private void runSteps() {
     while (!steps.isEmpty()) {
-      steps.remove().run(null);
+      steps.remove().run(STACK);
     }
   }
 
