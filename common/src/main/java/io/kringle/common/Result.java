@@ -2,6 +2,7 @@ package io.kringle.common;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -63,5 +64,15 @@ public sealed interface Result<T> {
     } else {
       done.accept(failed(((Failed<T>) this).failure()));
     }
+  }
+
+  /**
+   * Returns the failure if it is of the kind {@code PERMISSION_DENIED}, which no retry can change.
+   */
+  default Optional<Failure> denial() {
+    return this instanceof Failed<T> failed
+            && failed.failure().kind() == Failure.Kind.PERMISSION_DENIED
+        ? Optional.of(failed.failure())
+        : Optional.empty();
   }
 }

@@ -2,9 +2,8 @@ package io.kringle.pubsub;
 
 import io.kringle.KringleTopics;
 import io.kringle.Names;
+import io.kringle.replication.LedgerName;
 import io.kringle.ring.Id;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 
 /** Identifies a consumer group by its topic and its name. */
 public record GroupName(String topic, String group) {
@@ -27,16 +26,13 @@ public record GroupName(String topic, String group) {
     return Names.isName(readable) ? readable : KringleTopics.DEAD_LETTER_PREFIX + ledger();
   }
 
-  /**
-   * Returns the id of the group's ledger. The byte 0xFF never occurs in UTF-8, so the id cannot
-   * collide with that of a topic or of another group.
-   */
+  /** Returns the name of the ledger that holds the group's offset. */
+  public LedgerName ledgerName() {
+    return LedgerName.of("", topic, group);
+  }
+
+  /** Returns the id of that ledger. */
   public Id ledger() {
-    ByteArrayOutputStream name = new ByteArrayOutputStream();
-    name.write(0xff);
-    name.writeBytes(topic.getBytes(StandardCharsets.UTF_8));
-    name.write(0xff);
-    name.writeBytes(group.getBytes(StandardCharsets.UTF_8));
-    return Id.hash(name.toByteArray());
+    return ledgerName().id();
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replicated, linearizable append-only logs, each identified by an id and reachable from any node.
+ * Replicated, linearizable append-only logs, each identified by a name and reachable from any node.
  * Items are numbered 1, 2, 3, …, without gaps or reuse despite failures; only a forced recovery or
  * a restore reuses numbers (see {@link LedgerEpochs}). The oldest items are trimmed according to
  * the ledger's {@link Retention}. A ledger needs no creation.
@@ -28,7 +28,8 @@ public interface Ledgers {
    *     will not be appended, {@code OUTCOME_UNKNOWN} if it may be, {@code TOO_LARGE}, {@code
    *     OVERLOADED}
    */
-  default void append(Id ledger, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
+  default void append(
+      LedgerName ledger, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
     append(ledger, Optional.empty(), payload, timeout, done);
   }
 
@@ -38,7 +39,7 @@ public interface Ledgers {
    * 024.
    */
   void append(
-      Id ledger,
+      LedgerName ledger,
       Optional<String> once,
       Bytes payload,
       Duration timeout,
@@ -52,7 +53,11 @@ public interface Ledgers {
    *     appended
    */
   void appendAt(
-      Id ledger, long sequence, Bytes payload, Duration timeout, Consumer<Result<Appended>> done);
+      LedgerName ledger,
+      long sequence,
+      Bytes payload,
+      Duration timeout,
+      Consumer<Result<Appended>> done);
 
   /**
    * Reads a page of items, linearizably.
@@ -60,7 +65,7 @@ public interface Ledgers {
    * @param after the exclusive lower bound; 0 starts at the oldest item
    * @param done the page; or {@code UNAVAILABLE} after the timeout
    */
-  void read(Id ledger, long after, Duration timeout, Consumer<Result<Page>> done);
+  void read(LedgerName ledger, long after, Duration timeout, Consumer<Result<Page>> done);
 
   /**
    * Sets the retention of a ledger.
@@ -68,7 +73,8 @@ public interface Ledgers {
    * @param done the committed retention; {@code UNAVAILABLE} if it was not and will not be set,
    *     {@code OUTCOME_UNKNOWN} if it may be
    */
-  void retain(Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done);
+  void retain(
+      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done);
 
   /**
    * Removes old items, and sets the retention. One call removes a bounded number of items; repeat
@@ -78,7 +84,7 @@ public interface Ledgers {
    * @param done as for {@link #retain}
    */
   void trim(
-      Id ledger,
+      LedgerName ledger,
       long before,
       Retention retention,
       Duration timeout,
@@ -87,7 +93,7 @@ public interface Ledgers {
   /**
    * Reads the summary of a ledger, linearizably; fails with {@code UNAVAILABLE} after the timeout.
    */
-  void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done);
+  void describe(LedgerName ledger, Duration timeout, Consumer<Result<Summary>> done);
 
   /**
    * Whether this node leads a ledger and has applied all commits, so that listeners see every

@@ -1,9 +1,20 @@
 package io.kringle.replication;
 
+import io.kringle.common.Result;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** A subscription to changes of a key or prefix. Use it only on its node's event loop. */
 public interface Watch {
+
+  /**
+   * Reports once whether the watch is permitted. A client learns that from its first poll, and
+   * assumes it if no leader responds. A denied watch is closed. Call it in the step that opens the
+   * watch.
+   */
+  default void whenAdmitted(Consumer<Result<Watch>> done) {
+    done.accept(Result.ok(this));
+  }
 
   /** Stops the delivery of events. Idempotent. */
   void close();

@@ -1,30 +1,30 @@
 package io.kringle.ring;
 
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Maps message types to the numbers that identify them on the wire. Numbers are never used again
  * for something else. Each layer adds its own: the ring 1–49, routing 50–99, replication 100–199,
  * 300–349 and 500–549, topics 200–249, the node 250–299; tests and applications from 1 000 on.
  *
- * <p>The schema also lists what a client node may send. A node refuses every other message from a
- * client, on its own or inside another message.
+ * <p>The schema also lists what a client may send, each with its {@link Requirement}. A node
+ * refuses every other message from a client, on its own or inside another message.
  */
 public final class Schema {
+  private static final Function<Message, Requirement> UNCONDITIONAL = message -> Requirement.NONE;
+
   private final TreeMap<Integer, Class<? extends Record>> types = new TreeMap<>();
   private final Set<Class<? extends Record>> carried = new LinkedHashSet<>();
-  private final Set<Class<?>> fromClients = new LinkedHashSet<>();
-  private final Map<Class<?>, ClientCondition> conditions = new LinkedHashMap<>();
-
-  /** What a client's message must meet, in words and as a test of the client and the message. */
-  public record ClientCondition(String rule, BiPredicate<Peer, Message> test) {}
+  private final Map<Class<?>, Function<Message, Requirement>> requirements = new HashMap<>();
+  private final Map<Class<?>, BiFunction<Message, String, Message>> notices = new HashMap<>();
 
   /**
    * Registers a message, or a record that messages contain.
@@ -55,58 +55,65 @@ public final class Schema {
   }
 
   /**
-   * Like {@link #addCarried}, for a request that {@linkplain #allowFromClients clients may send}.
+   * Lets every client send these registered messages, whatever its token. None of them may name a
+   * node, an address or data of the application.
    */
-  public Schema addClientRequest(int number, Class<? extends Record> type) {
-    return addCarried(number, type).allowFromClients(type);
-  }
-
-  /**
-   * Lets clients send these registered messages. None of them may name a node or an address, which
-   * a client could forge; such a message needs {@link #allowFromClientsIf}.
-   */
-  public Schema allowFromClients(Class<?>... messages) {
+  public Schema allowFromAllClients(Class<?>... messages) {
     for (Class<?> type : messages) {
-      if (!types.containsValue(type)) {
-        throw new IllegalArgumentException("register " + type.getName() + " before allowing it");
-      }
-      fromClients.add(type);
+      allow(type, UNCONDITIONAL);
     }
     return this;
   }
 
   /**
-   * Lets a client send a registered message if the node that the message names is the client
-   * itself.
-   *
-   * @param condition receives the client and its message
+   * Lets a client send a registered message if it meets the message's requirement. If several
+   * features declare one for the same type, any of them suffices.
    */
-  public <M extends Message> Schema allowFromClientsIf(
-      Class<M> type, BiPredicate<Peer, M> condition) {
-    return allowFromClientsIf(type, "in its own name", condition);
+  public <M extends Message> Schema allowFromClients(
+      Class<M> type, Function<M, Requirement> requirement) {
+    return allow(type, message -> requirement.apply(type.cast(message)));
+  }
+
+  private Schema allow(Class<?> type, Function<Message, Requirement> requirement) {
+    if (!types.containsValue(type)) {
+      throw new IllegalArgumentException("register " + type.getName() + " before allowing it");
+    }
+    requirements.merge(
+        type,
+        requirement,
+        (first, second) -> message -> first.apply(message).or(second.apply(message)));
+    return this;
   }
 
   /**
-   * Lets a client send a registered message that meets a condition.
+   * Declares the message that tells a client of the denial of a one-way message, for which it would
+   * otherwise wait in vain. A request needs none, since it fails.
    *
-   * @param rule completes the sentence "a client may send this only …"
+   * @param notice receives the denied message and the reason
    */
-  public <M extends Message> Schema allowFromClientsIf(
-      Class<M> type, String rule, BiPredicate<Peer, M> condition) {
-    conditions.put(
-        type,
-        new ClientCondition(rule, (client, message) -> condition.test(client, type.cast(message))));
-    return allowFromClients(type);
+  public <M extends Message> Schema onDenial(Class<M> type, BiFunction<M, String, Message> notice) {
+    notices.put(type, (message, reason) -> notice.apply(type.cast(message), reason));
+    return this;
   }
 
-  /** Whether clients may send this type, provided that its {@link #clientCondition} holds. */
+  /** Whether some clients may send this type. */
   public boolean isAllowedFromClients(Class<?> type) {
-    return fromClients.contains(type);
+    return requirements.containsKey(type);
   }
 
-  /** Returns the condition of {@link #allowFromClientsIf}, if the type has one. */
-  public Optional<ClientCondition> clientCondition(Class<?> type) {
-    return Optional.ofNullable(conditions.get(type));
+  /** Whether the type was declared with {@link #allowFromAllClients}. */
+  public boolean isAllowedFromAllClients(Class<?> type) {
+    return UNCONDITIONAL.equals(requirements.get(type));
+  }
+
+  /** Returns what a client needs to send a message; empty if no client may send it. */
+  public Optional<Requirement> requirement(Message message) {
+    return Optional.ofNullable(requirements.get(message.getClass())).map(of -> of.apply(message));
+  }
+
+  /** Returns the notice that {@link #onDenial} has declared for a message, if any. */
+  public Optional<Message> denialNotice(Message denied, String reason) {
+    return Optional.ofNullable(notices.get(denied.getClass())).map(of -> of.apply(denied, reason));
   }
 
   public boolean isCarried(Class<?> type) {

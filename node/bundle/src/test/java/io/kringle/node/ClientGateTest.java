@@ -70,7 +70,8 @@ class ClientGateTest {
         .forEach(
             (number, type) -> {
               if (SCHEMA.isAllowedFromClients(type)) {
-                String condition = SCHEMA.clientCondition(type).isPresent() ? " (conditional)" : "";
+                String condition =
+                    SCHEMA.isAllowedFromAllClients(type) ? " (from all clients)" : "";
                 lines.add(number + " " + type.getSimpleName() + condition);
               }
             });
@@ -85,7 +86,7 @@ class ClientGateTest {
     assertThat(SCHEMA.types().values())
         .filteredOn(type -> SCHEMA.isAllowedFromClients(type) && isForgeable(type))
         .isNotEmpty()
-        .allMatch(type -> SCHEMA.clientCondition(type).isPresent());
+        .noneMatch(SCHEMA::isAllowedFromAllClients);
   }
 
   private static boolean isForgeable(Type type) {

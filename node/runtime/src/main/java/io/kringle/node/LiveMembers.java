@@ -9,7 +9,6 @@ import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
-import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
@@ -19,6 +18,7 @@ import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Implements {@link KringleMembers}, and runs a {@link MemberMonitor} while it has listeners. */
@@ -82,9 +82,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   private KringleFuture<MemberList> walk(Duration limit) {
     return context
         .calls()
-        .ask(
-            (stack, done) ->
-                MembersLayer.of(stack).list(stack, limit, list -> done.accept(Result.ok(list))));
+        .ask((stack, done) -> MembersLayer.of(stack).list(stack, Optional.empty(), limit, done));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.RingMember;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Arc;
@@ -57,12 +58,15 @@ final class LostRanges {
       done.accept(recent.get().unavailable());
       return;
     }
-    walk.start(
-        stack,
-        Arc.CIRCLE,
+    // A client that may not read skips nothing, and its scan reports the denial.
+    stack.listMembers(
+        Role.READ,
         TIMEOUT,
-        (ring, nodes) -> {
-          List<Arc> ranges = ring.unavailableRanges().stream().map(LostRanges::arcOf).toList();
+        ring -> {
+          List<Arc> ranges =
+              ring.fold(MemberList::unavailableRanges, denial -> List.<IdRange>of()).stream()
+                  .map(LostRanges::arcOf)
+                  .toList();
           latest = Optional.of(new Survey(world.now(), ranges));
           done.accept(ranges);
         });

@@ -37,7 +37,7 @@ public final class MembersFeature implements Feature {
         .addCarried(295, NodeMessage.AssignId.class)
         .addCarried(296, NodeMessage.AssignedId.class);
     ClientMessage.register(schema);
-    schema.allowFromClients(NodeMessage.MemberQuery.class);
+    schema.allowFromAllClients(NodeMessage.MemberQuery.class);
   }
 
   @Override

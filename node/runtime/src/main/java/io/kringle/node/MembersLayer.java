@@ -8,6 +8,8 @@ import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.clients.Clients;
 import io.kringle.node.config.Release;
 import io.kringle.node.spi.Layer;
@@ -90,7 +92,8 @@ final class MembersLayer implements Layer, RingListener {
     Routing routing = context.routing();
     routing.onDeliver(
         NodeMessage.DescribeNode.class,
-        (delivery, request, responder) -> responder.reply(describe(stack)));
+        (delivery, request, responder) ->
+            responder.reply(describe(stack, request, delivery.origin())));
     routing.onDeliver(
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
@@ -107,7 +110,8 @@ final class MembersLayer implements Layer, RingListener {
       Duration timeout,
       BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done) {
     new RingWalk(context.world(), context.routing(), lastSeen, sector, done)
-        .start(describe(stack), timeout);
+        .start(
+            describe(stack), new NodeMessage.DescribeNode(Optional.empty()), timeout, denial -> {});
   }
 
   private NodeMessage.MemberReply reply() {
@@ -121,14 +125,26 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   NodeMessage.NodeDescription describe(ProtocolStack stack) {
+    return describe(stack, Grant.OPEN);
+  }
+
+  private NodeMessage.NodeDescription describe(
+      ProtocolStack stack, NodeMessage.DescribeNode request, Peer origin) {
+    return describe(
+        stack, request.part().isEmpty() ? Grant.OPEN : context.world().links().grant(origin));
+  }
+
+  private NodeMessage.NodeDescription describe(ProtocolStack stack, Grant grant) {
+    NodeMessage.NodeVitals vitals = NodeMessage.NodeVitals.of(host.apply(stack.health()));
     List<Peer> stopped =
         farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
     return NodeMessage.NodeDescription.of(
         stack,
         profile(),
         stopped,
-        NodeMessage.NodeVitals.of(host.apply(stack.health())),
-        ids.reserved());
+        grant.ringDenial(Role.MONITOR).isEmpty() ? vitals : vitals.withoutDetails(),
+        ids.reserved(),
+        grant);
   }
 
   /** Also asks each new leaf for its name from now on, so that it can be named once it is dead. */
@@ -137,8 +153,23 @@ final class MembersLayer implements Layer, RingListener {
     isLearningNames = true;
   }
 
-  void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
-    walk(stack, Arc.CIRCLE, timeout, (list, nodes) -> done.accept(list));
+  /** Lists all members; {@code part} is as in {@link NodeMessage.DescribeNode}. */
+  void list(
+      ProtocolStack stack,
+      Optional<Role> part,
+      Duration timeout,
+      Consumer<Result<MemberList>> done) {
+    new RingWalk(
+            context.world(),
+            context.routing(),
+            lastSeen,
+            Arc.CIRCLE,
+            (list, nodes) -> done.accept(Result.ok(list)))
+        .start(
+            describe(stack),
+            new NodeMessage.DescribeNode(part),
+            timeout,
+            denial -> done.accept(Result.failed(denial)));
   }
 
   /** A client does not ask, since it would have to dial all its leaves. */

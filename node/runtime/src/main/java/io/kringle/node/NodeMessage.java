@@ -4,7 +4,10 @@ import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.config.Release;
+import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
@@ -14,12 +17,14 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Requirement;
 import io.kringle.spi.MoveService;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Messages between nodes that belong to no protocol layer. */
@@ -79,8 +84,17 @@ sealed interface NodeMessage extends Message {
     }
   }
 
-  /** Asks a node for its {@link NodeDescription}. */
-  record DescribeNode() implements NodeMessage {}
+  /**
+   * Asks a node for its {@link NodeDescription}.
+   *
+   * @param part empty for all of it. Otherwise the role of an operation that needs only the
+   *     members, their replicas, and the names that the sender's token permits
+   */
+  record DescribeNode(Optional<Role> part) implements NodeMessage {
+    Requirement requirement() {
+      return part.map(Requirement::role).orElse(Requirement.ring(Role.MONITOR));
+    }
+  }
 
   /**
    * A node's description of itself.
@@ -133,11 +147,19 @@ sealed interface NodeMessage extends Message {
         Profile profile,
         List<Peer> stopped,
         NodeVitals vitals,
-        ReservedIds reserved) {
+        ReservedIds reserved,
+        Grant grant) {
       LeafSet leaves = stack.ring().leafSet();
       Id self = leaves.self().id();
       Map<String, List<String>> resources = new TreeMap<>();
-      stack.layers().all().forEach(layer -> resources.putAll(layer.resources()));
+      for (Layer layer : stack.layers().all()) {
+        Predicate<String> isVisible =
+            name -> grant.nameDenial(layer.resourceRole(), name).isEmpty();
+        layer
+            .resources()
+            .forEach(
+                (kind, names) -> resources.put(kind, names.stream().filter(isVisible).toList()));
+      }
       Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
       return new NodeDescription(
           stack.ring().self(),
@@ -174,6 +196,11 @@ sealed interface NodeMessage extends Message {
       problems = problems.stream().limit(MAX_LINES).toList();
       risks = risks.stream().limit(MAX_LINES).toList();
       warnings = warnings.stream().limit(MAX_LINES).toList();
+    }
+
+    /** Leaves out the findings, which may name queues and sagas, and the sizes. */
+    NodeVitals withoutDetails() {
+      return new NodeVitals(ready, List.of(), List.of(), List.of(), -1, -1, -1);
     }
 
     static NodeVitals of(NodeInfo.Vitals vitals) {

@@ -1,11 +1,13 @@
 package io.kringle.node;
 
 import io.kringle.Health;
+import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.clients.RecentCredentials;
 import io.kringle.node.config.Release;
 import io.kringle.node.config.StackConfig;
@@ -346,6 +348,11 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
+  public void listMembers(Role role, Duration timeout, Consumer<Result<MemberList>> done) {
+    members().list(this, Optional.of(role), timeout, done);
+  }
+
+  @Override
   public void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done) {
     members().lostRanges.unavailable(this, acceptsRecent, done);
   }
@@ -386,6 +393,7 @@ public final class NodeStack implements ProtocolStack {
     MetricsSnapshot metrics =
         StackMetrics.of(ring, router.stats(), nat.stats(), replication, health());
     metrics.counter("clients.refused.messages", gate.refused());
+    metrics.counter("clients.denied.messages", gate.denied());
     layers.all().forEach(layer -> layer.metrics(metrics));
 
     return metrics;

@@ -6,6 +6,7 @@ import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.node.NodeMessage.NodeDescription;
@@ -24,10 +25,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Lists all nodes of the ring by asking each discovered node for its peers. The walk queries every
@@ -52,6 +55,8 @@ final class RingWalk {
   private final Queue<Peer> waiting = new ArrayDeque<>();
   private final Map<Id, NodeDescription> responses = new LinkedHashMap<>();
   private final Map<Id, Peer> silent = new LinkedHashMap<>();
+  private NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.empty());
+  private Consumer<Failure> denied = denial -> {};
   private Id origin = Id.ZERO;
   private Timer deadline = Timer.NONE;
   private int inFlight;
@@ -71,7 +76,14 @@ final class RingWalk {
     this.done = done;
   }
 
-  void start(NodeDescription self, Duration timeout) {
+  /** Starts the walk. If this client may not send the request, {@code onDenial} runs instead. */
+  void start(
+      NodeDescription self,
+      NodeMessage.DescribeNode describe,
+      Duration timeout,
+      Consumer<Failure> onDenial) {
+    request = describe;
+    denied = onDenial;
     origin = self.self().id();
     deadline = world.after(timeout, () -> finish(true));
     accept(self);
@@ -101,7 +113,7 @@ final class RingWalk {
       } else if (responses.size() + silent.size() + inFlight < KringleMembers.MAX_MEMBERS) {
         Peer peer = waiting.remove();
         inFlight++;
-        routing.ask(peer, new NodeMessage.DescribeNode(), TIMEOUT, reply -> answered(peer, reply));
+        routing.ask(peer, request, TIMEOUT, reply -> answered(peer, reply));
       } else {
         break;
       }
@@ -116,7 +128,11 @@ final class RingWalk {
 
   private void answered(Peer peer, Result<Message> reply) {
     inFlight--;
-    if (reply instanceof Result.Ok<Message> ok
+    if (reply.denial().isPresent() && !finished) {
+      finished = true;
+      deadline.cancel();
+      denied.accept(reply.denial().get());
+    } else if (reply instanceof Result.Ok<Message> ok
         && ok.value() instanceof NodeDescription node
         && node.self().id().equals(peer.id())) {
       accept(node);

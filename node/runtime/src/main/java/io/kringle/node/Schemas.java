@@ -34,7 +34,8 @@ public final class Schemas {
         .addCarried(281, NodeMessage.MoveRequest.class)
         .addCarried(282, NodeMessage.MoveReply.class)
         .add(283, MoveService.Status.class)
-        .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.CountHops.class);
+        .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.DescribeNode::requirement)
+        .allowFromAllClients(NodeMessage.CountHops.class);
     TokenMessage.register(schema);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;

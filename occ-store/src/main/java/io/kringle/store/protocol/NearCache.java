@@ -2,6 +2,7 @@ package io.kringle.store.protocol;
 
 import io.kringle.NearCacheOptions;
 import io.kringle.common.Result;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
@@ -216,7 +217,7 @@ public final class NearCache implements KeyValues {
   /** Registers an operation, and returns the callback for the entry that it found or wrote. */
   private Consumer<Optional<Entry>> begin(String key) {
     boolean isWatched =
-        key.startsWith(options.prefix())
+        KeyScan.matches(options.prefix(), key)
             && watch.filter(open -> open.asOf(key).isPresent()).isPresent();
     InFlight some = inFlight.computeIfAbsent(key, each -> new InFlight());
     some.count++;

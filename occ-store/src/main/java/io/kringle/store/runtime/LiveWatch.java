@@ -64,10 +64,11 @@ final class LiveWatch implements StoreWatch {
   }
 
   KringleFuture<Watch> open() {
-    return calls
-        .<Watch>ask(
-            "watch", (stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
-        .thenApply(this::opened);
+    return calls.<Watch>ask("watch", this::open).thenApply(this::opened);
+  }
+
+  private void open(ProtocolStack stack, Consumer<Result<Watch>> done) {
+    StoreLayer.store(stack).watch(what, at(stack)).proceed(done, watch -> watch.whenAdmitted(done));
   }
 
   void reopen() {
@@ -76,7 +77,7 @@ final class LiveWatch implements StoreWatch {
             .<Watch>ask(
                 (stack, done) -> {
                   deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
-                  done.accept(StoreLayer.store(stack).watch(what, at(stack)));
+                  open(stack, done);
                 })
             .thenApply(this::opened)
             .exceptionally(

@@ -93,4 +93,17 @@ public sealed interface GroupMessage extends Message {
       Ranges.number("sequence", sequence);
     }
   }
+
+  /**
+   * Asks a member to publish a dead letter again, for a client that need not be able to read it.
+   */
+  record Republish(GroupName name, long number) implements GroupMessage {}
+
+  /** The response to {@link Republish}; {@code sequence} is 0 if there is no such dead letter. */
+  record Republished(long sequence, int subscribers) implements GroupMessage {
+    public Republished {
+      Ranges.number("sequence", sequence);
+      Ranges.notNegative("subscribers", subscribers);
+    }
+  }
 }

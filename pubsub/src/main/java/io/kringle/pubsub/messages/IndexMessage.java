@@ -41,7 +41,18 @@ public sealed interface IndexMessage extends Message {
   /** Requests the entries whose keys have a prefix; {@code after} is empty for the first page. */
   record ReadIndex(String prefix, String after) implements IndexMessage, LeaderRequest<IndexPage> {}
 
-  /** The response to {@link ReadIndex}; {@code next} is empty on the last page. */
+  /** Requests the consumers of one topic; {@code after} is empty for the first page. */
+  record ReadConsumers(String topic, String after)
+      implements IndexMessage, LeaderRequest<IndexPage> {
+    public ReadConsumers {
+      Names.check(topic);
+    }
+  }
+
+  /**
+   * The response to {@link ReadIndex} and {@link ReadConsumers}; {@code next} is empty on the last
+   * page.
+   */
   record IndexPage(List<IndexEntry> entries, String next) implements IndexMessage {
     public IndexPage {
       entries = List.copyOf(Ranges.atMost("entries", PAGE_SIZE, entries));

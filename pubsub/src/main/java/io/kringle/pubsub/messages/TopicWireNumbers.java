@@ -32,6 +32,10 @@ public final class TopicWireNumbers {
         .addCarried(220, TreeMessage.RootRedirect.class)
         .addCarried(221, TreeMessage.AskClient.class)
         .add(222, TreeMessage.MessageBundle.class)
+        .add(223, TreeMessage.JoinDenied.class)
+        .addCarried(224, IndexMessage.ReadConsumers.class)
+        .addCarried(225, GroupMessage.Republish.class)
+        .addCarried(226, GroupMessage.Republished.class)
         .add(229, TreeMessage.Branch.class)
         .addCarried(230, RingWideMessage.BroadcastRequest.class)
         .addCarried(231, RingWideMessage.BroadcastResponse.class)
@@ -49,34 +53,5 @@ public final class TopicWireNumbers {
         .addCarried(243, IndexMessage.IndexPage.class)
         .addCarried(244, IndexMessage.CountMembers.class)
         .addCarried(245, IndexMessage.MemberCount.class);
-    // A client is a leaf of a tree: it sends nothing that a parent or a dispatcher sends.
-    schema
-        .allowFromClients(
-            TreeMessage.AskClient.class,
-            TreeMessage.Refresh.class,
-            TreeMessage.Leave.class,
-            TreeMessage.TakenOver.class,
-            TreeMessage.ProbeRequest.class,
-            TreeMessage.Offer.class,
-            TreeMessage.Accepted.class,
-            TreeMessage.Declined.class,
-            GroupMessage.DeliverAck.class,
-            IndexMessage.UpdateIndex.class,
-            IndexMessage.ReadIndex.class,
-            IndexMessage.CountMembers.class)
-        .allowFromClientsIf(
-            TreeMessage.JoinTree.class, (client, join) -> join.child().equals(client))
-        .allowFromClientsIf(
-            TreeMessage.Adopt.class, (client, adopt) -> adopt.join().child().equals(client))
-        .allowFromClientsIf(
-            TreeMessage.ProbeResponse.class,
-            (client, probed) -> probed.node().equals(client) && probed.children().isEmpty())
-        .allowFromClientsIf(
-            RingWideMessage.BroadcastRequest.class,
-            (client, broadcast) -> broadcast.origin().equals(client))
-        .allowFromClientsIf(
-            RingWideMessage.Flood.class, (client, flood) -> flood.origin().equals(client))
-        .allowFromClientsIf(
-            GroupMessage.MemberReport.class, (client, report) -> report.node().equals(client));
   }
 }

@@ -40,6 +40,13 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
+  /** Tells a client that it may not subscribe to the topic. */
+  record JoinDenied(String topic, String reason) implements TreeMessage {
+    public JoinDenied {
+      Names.check(topic);
+    }
+  }
+
   /** Asks a specific node to adopt a child; {@code depth} counts the push-downs. */
   record Adopt(JoinTree join, int depth) implements TreeMessage {
     public Adopt {

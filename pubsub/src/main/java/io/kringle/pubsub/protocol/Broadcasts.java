@@ -81,6 +81,12 @@ public final class Broadcasts {
     this.numbers = world.random().nextLong() >>> 2;
     routing.onDeliver(
         BroadcastRequest.class, (delivery, spread, responder) -> onRequest(spread, responder));
+    routing.onDeliver(
+        Flood.class,
+        (delivery, flood, responder) -> {
+          forward(flood, delivery.origin());
+          responder.reply(new BroadcastResponse(1, false, 0));
+        });
   }
 
   /** Sets the single listener for the messages that this node receives. */
@@ -115,7 +121,7 @@ public final class Broadcasts {
           self.id(),
           all,
           AskOptions.within(timeout),
-          result -> done.accept(Result.ok(reach(result))));
+          result -> done.accept(unlessDenied(result, reach(result))));
     } else {
       BroadcastRequest all = toAll(payload, millis);
       later(() -> spread(all, reached -> done.accept(Result.ok(reach(Result.ok(reached))))));
@@ -125,6 +131,10 @@ public final class Broadcasts {
   private BroadcastRequest toAll(Bytes payload, long millis) {
     Peer self = ring.self();
     return new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, millis, payload);
+  }
+
+  private static <T> Result<T> unlessDenied(Result<Message> response, T value) {
+    return response.denial().<Result<T>>map(Result::failed).orElse(Result.ok(value));
   }
 
   /** Without a response, any number of nodes may have received the message. */
@@ -156,8 +166,12 @@ public final class Broadcasts {
     Peer self = ring.self();
     if (self.isClient()) {
       Flood flood = new Flood(nextId(), self, hops - 1, payload);
-      boolean isSent = ring.home().filter(home -> world.send(home, flood)).isPresent();
-      later(() -> done.accept(Result.ok(isSent ? 1 : 0)));
+      // A request, unlike a one-way message, tells the caller of a denial.
+      routing.ask(
+          self.id(),
+          flood,
+          AskOptions.DEFAULT,
+          result -> done.accept(unlessDenied(result, result.isOk() ? 1 : 0)));
     } else {
       Flood flood = new Flood(nextId(), self, hops, payload);
       later(() -> done.accept(Result.ok(forward(flood, self))));

@@ -51,9 +51,9 @@ import io.kringle.pubsub.protocol.tree.TopicNode;
 import io.kringle.pubsub.protocol.tree.TopicTable;
 import io.kringle.pubsub.protocol.tree.TreeJoins;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -167,7 +167,7 @@ public final class Topics implements TopicOperations {
   public void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done) {
     if (isName(topic, done)) {
       context
-          .retain(Id.ofKey(topic), retention)
+          .retain(LedgerName.of(topic), retention)
           .then(kept -> retainChunks(topic, kept))
           .start(result -> context.later(() -> done.accept(result)));
     }
@@ -204,7 +204,7 @@ public final class Topics implements TopicOperations {
         context.chunks().append(topic, once, payload, onAppended);
       } else {
         Duration timeout = context.ledgerTimeout();
-        context.ledgers().append(Id.ofKey(topic), once, payload, timeout, onAppended);
+        context.ledgers().append(LedgerName.of(topic), once, payload, timeout, onAppended);
       }
     }
   }
@@ -336,6 +336,8 @@ public final class Topics implements TopicOperations {
       topic.invite(invite);
     } else if (message instanceof Invited invited) {
       topic.invited(from, invited);
+    } else if (message instanceof TreeMessage.JoinDenied denied) {
+      topic.subscribers().endAll(Failure.of(Failure.Kind.PERMISSION_DENIED, denied.reason()));
     } else if (message instanceof NotParent) {
       topic.notParent(from);
     } else if (message instanceof Leave) {

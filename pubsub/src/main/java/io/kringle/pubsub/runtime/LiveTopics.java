@@ -28,13 +28,11 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
@@ -127,19 +125,11 @@ record LiveTopics(
 
   @Override
   public KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number) {
-    Optional<String> once = Optional.of(shortened("dead letter " + number + " of " + group));
-    return deadLetters(topic, group, Math.max(number, 1) - 1)
-        .thenApply(found -> found.stream().filter(one -> one.sequence() == number).findFirst())
-        .thenCompose(
-            letter ->
-                letter.isPresent()
-                    ? publish(topic, once, letter.get().payload()).thenApply(Optional::of)
-                    : CompletableFuture.completedFuture(Optional.empty()));
-  }
-
-  /** Returns a key that is not too long. */
-  private static String shortened(String key) {
-    return key.length() <= TopicOperations.MAX_KEY_LENGTH ? key : Id.ofKey(key).toString();
+    return calls.validating(
+        () -> {
+          GroupName name = new GroupName(Arguments.topic(topic), Objects.requireNonNull(group));
+          return manage(admin -> admin.republisher().republish(name, number));
+        });
   }
 
   @Override

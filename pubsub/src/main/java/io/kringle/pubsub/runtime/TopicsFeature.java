@@ -13,6 +13,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.protocol.Broadcasts;
+import io.kringle.pubsub.protocol.TopicPermissions;
 import io.kringle.pubsub.protocol.Topics;
 import io.kringle.ring.Schema;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class TopicsFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     TopicWireNumbers.register(schema);
+    TopicPermissions.declare(schema);
   }
 
   @Override

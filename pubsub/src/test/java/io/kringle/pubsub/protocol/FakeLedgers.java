@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -143,12 +144,12 @@ public final class FakeLedgers implements Ledgers {
 
   @Override
   public void append(
-      Id ledger,
+      LedgerName ledger,
       Optional<String> once,
       Bytes payload,
       Duration timeout,
       Consumer<Result<Appended>> done) {
-    at(ledger, payload, leader -> Result.ok(leader.add(ledger, once, payload)), done);
+    at(ledger.id(), payload, leader -> Result.ok(leader.add(ledger.id(), once, payload)), done);
   }
 
   private Appended add(Id ledger, Optional<String> once, Bytes payload) {
@@ -164,13 +165,17 @@ public final class FakeLedgers implements Ledgers {
 
   @Override
   public void appendAt(
-      Id ledger, long sequence, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
+      LedgerName ledger,
+      long sequence,
+      Bytes payload,
+      Duration timeout,
+      Consumer<Result<Appended>> done) {
     at(
-        ledger,
+        ledger.id(),
         payload,
         leader ->
-            shared.size(ledger) + 1 == sequence
-                ? Result.ok(leader.add(ledger, payload))
+            shared.size(ledger.id()) + 1 == sequence
+                ? Result.ok(leader.add(ledger.id(), payload))
                 : Result.failed(Failure.Kind.REFUSED, sequence + " is not next"),
         done);
   }
@@ -206,26 +211,26 @@ public final class FakeLedgers implements Ledgers {
   }
 
   @Override
-  public void read(Id ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
+  public void read(LedgerName ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
     boolean fails = shared.unreadable > world.random().nextDouble();
     Result<Page> nothing = Result.failed(Failure.Kind.UNAVAILABLE, "not now");
-    world.after(ONE_WAY, () -> done.accept(fails ? nothing : Result.ok(page(ledger, after))));
+    world.after(ONE_WAY, () -> done.accept(fails ? nothing : Result.ok(page(ledger.id(), after))));
   }
 
   @Override
   public void retain(
-      Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
+      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
     world.after(
         ONE_WAY,
         () -> {
-          shared.keep(ledger, retention);
+          shared.keep(ledger.id(), retention);
           done.accept(Result.ok(retention));
         });
   }
 
   @Override
   public void trim(
-      Id ledger,
+      LedgerName ledger,
       long before,
       Retention retention,
       Duration timeout,
@@ -234,7 +239,7 @@ public final class FakeLedgers implements Ledgers {
   }
 
   @Override
-  public void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done) {
+  public void describe(LedgerName ledger, Duration timeout, Consumer<Result<Summary>> done) {
     throw new UnsupportedOperationException("topics are described on real ledgers only");
   }
 

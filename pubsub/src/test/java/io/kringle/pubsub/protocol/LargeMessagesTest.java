@@ -122,7 +122,7 @@ class LargeMessagesTest {
   void aMessageWhoseChunkNumbersWereReusedIsNotDeliveredWithOtherBytes() {
     Bytes later = message(2, 3 * ChunkManifest.CHUNK_BYTES);
     assertThat(publish(message(1, later.size())).value().sequence()).isEqualTo(1);
-    cluster.ledgers.cutTo(MessageChunks.ledger(TOPIC), 0);
+    cluster.ledgers.cutTo(MessageChunks.ledger(TOPIC).id(), 0);
     assertThat(publish(later).value().sequence()).isEqualTo(2);
     Outcome<List<TopicOperations.Event>> read = new Outcome<>();
 
@@ -156,7 +156,7 @@ class LargeMessagesTest {
   void messageWithTrimmedChunkIsReportedAsMissed() {
     publish(message(1, LARGE));
     publish(Bytes.utf8("small"));
-    cluster.ledgers.trim(MessageChunks.ledger(TOPIC), 2);
+    cluster.ledgers.trim(MessageChunks.ledger(TOPIC).id(), 2);
     Taker acceptor = cluster.nodes.get(2).subscribe(OLDEST).confirmed();
     cluster.run(5);
     assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 1, 1));
@@ -200,11 +200,11 @@ class LargeMessagesTest {
 
   @Test
   void chunkLedgerIdsDoNotCollideWithTopicIds() {
-    assertThat(MessageChunks.ledger("a"))
+    assertThat(MessageChunks.ledger("a").id())
         .isNotEqualTo(Id.ofKey("a"))
-        .isNotEqualTo(MessageChunks.ledger("b"));
-    assertThat(DurableSubscriptions.ledger("a", "b"))
-        .isNotEqualTo(DurableSubscriptions.ledger("ab", ""));
+        .isNotEqualTo(MessageChunks.ledger("b").id());
+    assertThat(DurableSubscriptions.ledger("a", "b").id())
+        .isNotEqualTo(DurableSubscriptions.ledger("ab", "").id());
   }
 
   @Property(tries = 100)

@@ -4,6 +4,7 @@ import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -16,6 +17,15 @@ import java.util.stream.Stream;
 
 /** A request or reply of an operation on a ledger (a replicated append-only log). */
 public sealed interface LedgerMessage extends ClientMessage {
+  /** A request for one ledger. */
+  interface ByName {
+    LedgerName name();
+
+    default Id ledger() {
+      return name().id();
+    }
+  }
+
   /**
    * Appends consecutive items to a ledger. The reply is {@link RecordMessage.WriteAllReply}, or a
    * rejection, after which the origin retries all items.
@@ -24,8 +34,8 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param at the required number of the first item, or {@link #ANYWHERE}
    * @param born as in {@link RecordMessage.WriteRequest}, for all items
    */
-  record Add(Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long born)
-      implements LedgerMessage, Mutation, SentOnce {
+  record Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born)
+      implements LedgerMessage, ByName, Mutation, SentOnce {
     public static final long ANYWHERE = 0;
 
     public Add {
@@ -38,7 +48,7 @@ public sealed interface LedgerMessage extends ClientMessage {
 
     @Override
     public Add bornAt(long applied) {
-      return new Add(ledger, ops, payloads, at, Math.max(born, applied));
+      return new Add(name, ops, payloads, at, Math.max(born, applied));
     }
 
     /** Returns the size of the payloads. */
@@ -97,15 +107,15 @@ public sealed interface LedgerMessage extends ClientMessage {
   }
 
   /** Requests the items of a ledger after a sequence number. */
-  record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
+  record ReadLedger(LedgerName name, long after) implements LedgerMessage, ByName, SentOnce {
     public ReadLedger {
       Ranges.notNegative("an item number", after);
     }
   }
 
   /** Sets the retention of a ledger, and trims items below {@code before}. Idempotent. */
-  record Retain(OpId op, Id ledger, Retention retention, long before)
-      implements LedgerMessage, Mutation {
+  record Retain(OpId op, LedgerName name, Retention retention, long before)
+      implements LedgerMessage, ByName, Mutation {
     public Retain {
       Ranges.notNegative("an item number", before);
     }
@@ -117,7 +127,7 @@ public sealed interface LedgerMessage extends ClientMessage {
   }
 
   /** Requests the summary of a ledger. */
-  record DescribeLedger(Id ledger) implements LedgerMessage, SentOnce {}
+  record DescribeLedger(LedgerName name) implements LedgerMessage, ByName, SentOnce {}
 
   /** The reply to {@link DescribeLedger}. */
   record LedgerSummary(Ledgers.Summary summary) implements LedgerMessage, Reply {

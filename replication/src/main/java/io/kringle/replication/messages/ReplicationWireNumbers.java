@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.Names;
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
@@ -11,6 +10,7 @@ import io.kringle.replication.Epochs;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
@@ -197,28 +197,11 @@ public final class ReplicationWireNumbers {
         .addCarried(180, BackupMessage.CreateEmpty.class)
         .add(349, UpdateAttempt.class)
         .addCarried(500, Receipt.class)
-        .add(501, CommandId.class);
-    schema.allowFromClients(
-        ClientMessage.Locate.class,
-        WatchMessage.WatchRequest.class,
-        CollectionMessage.CollectionRequest.class,
-        RecordMessage.Read.class,
-        RecordMessage.ReadAll.class,
-        RecordMessage.ReadStale.class,
-        RecordMessage.ScanRequest.class,
-        LedgerMessage.Add.class,
-        LedgerMessage.AddAll.class,
-        LedgerMessage.ReadLedger.class,
-        LedgerMessage.Retain.class,
-        LedgerMessage.DescribeLedger.class);
-    // Whoever can write Kringle's own records can create an access token.
-    String rule = "for keys outside " + Names.INTERNAL;
-    schema
-        .allowFromClientsIf(
-            RecordMessage.WriteRequest.class, rule, (client, one) -> !one.write().isInternal())
-        .allowFromClientsIf(
-            RecordMessage.WriteAll.class,
-            rule,
-            (client, all) -> all.writes().stream().noneMatch(one -> one.write().isInternal()));
+        .add(501, CommandId.class)
+        .add(510, LedgerName.class);
+    // The features that own a collection or a ledger declare what its requests require.
+    schema.allowFromAllClients(
+        ClientMessage.Locate.class, CollectionMessage.CollectionRequest.class);
+    RecordPermissions.declare(schema);
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -58,7 +59,7 @@ public sealed interface WatchMessage extends ClientMessage {
     }
 
     public boolean matches(String key) {
-      return exact ? key.equals(text) : key.startsWith(text);
+      return exact ? key.equals(text) : KeyScan.matches(text, key);
     }
   }
 

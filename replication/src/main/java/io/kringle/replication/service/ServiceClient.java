@@ -110,12 +110,16 @@ public final class ServiceClient {
   }
 
   /**
-   * Sends an idempotent request that must not be dropped, until it succeeds, whatever fails. The
+   * Sends an idempotent request that must not be dropped, until it succeeds or is denied. The
    * caller must bound the number of such requests.
    */
   public <R extends Message> void callUntilOk(
       Id collection, LeaderRequest<R> request, Runnable done) {
-    new Call<>(collection, request).repeat(TIMEOUT, failure -> true, response -> done.run());
+    new Call<>(collection, request)
+        .repeat(
+            TIMEOUT,
+            failure -> failure.kind() != Failure.Kind.PERMISSION_DENIED,
+            response -> done.run());
   }
 
   /**

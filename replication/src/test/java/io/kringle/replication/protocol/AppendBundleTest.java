@@ -3,6 +3,7 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -12,15 +13,18 @@ import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Appends of one turn to several ledgers share a request per arc. */
 final class AppendBundleTest {
-  private static final Id FIRST = Id.ofKey("news");
+  private static final LedgerName FIRST = LedgerName.of("news");
 
-  /** Adjacent ids, which are on one arc. */
-  private static final List<Id> LEDGERS = List.of(FIRST, FIRST.next(), FIRST.next().next());
+  /** Ledgers with close ids, which are on one arc. */
+  private static final List<LedgerName> LEDGERS =
+      Stream.concat(Stream.of(FIRST), near(FIRST.id(), 2).stream()).toList();
 
   private final Cluster cluster = new Cluster(4);
   private final Codec codec = Cluster.codec();
@@ -31,6 +35,15 @@ final class AppendBundleTest {
   private Cluster.Node leader;
   private Cluster.Node client;
 
+  /** Returns ledgers whose ids have the first byte of an id. */
+  private static List<LedgerName> near(Id id, int count) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> LedgerName.of("ledger " + i))
+        .filter(name -> (name.id().high() ^ id.high()) >>> 56 == 0)
+        .limit(count)
+        .toList();
+  }
+
   @BeforeEach
   void grow() {
     cluster.grow(3);
@@ -40,9 +53,9 @@ final class AppendBundleTest {
     cluster.tap = this::count;
   }
 
-  private Cluster.Node leaderOf(Id ledger) {
+  private Cluster.Node leaderOf(LedgerName ledger) {
     return cluster.live().stream()
-        .filter(node -> node.replication.ledgers().leads(ledger))
+        .filter(node -> node.replication.ledgers().leads(ledger.id()))
         .findFirst()
         .orElseThrow();
   }
@@ -58,7 +71,7 @@ final class AppendBundleTest {
     }
   }
 
-  private List<Cluster.Answer<Appended>> begin(List<Id> ledgers, int bytes) {
+  private List<Cluster.Answer<Appended>> begin(List<LedgerName> ledgers, int bytes) {
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
     ledgers.forEach(ledger -> answers.add(new Cluster.Answer<>()));
     Bytes payload = Bytes.of(new byte[bytes]);
@@ -85,7 +98,8 @@ final class AppendBundleTest {
   @Test
   void eachLedgerNumbersItsOwnItems() {
     assertThat(numbers(begin(List.of(FIRST), 1))).containsExactly(1L);
-    assertThat(numbers(begin(List.of(FIRST, FIRST.next(), FIRST), 1))).containsExactly(2L, 1L, 3L);
+    assertThat(numbers(begin(List.of(FIRST, LEDGERS.get(1), FIRST), 1)))
+        .containsExactly(2L, 1L, 3L);
     assertThat(requests).containsExactly(1, 2);
   }
 
@@ -100,7 +114,8 @@ final class AppendBundleTest {
     cluster.simulation.network().cut(leader.peer.id(), client.peer.id());
     List<Cluster.Answer<Appended>> answers = begin(LEDGERS, 1);
     cluster.run(Duration.ofMillis(500));
-    assertThat(leader.replication.ledgers().readLocal(FIRST, 0).orElseThrow().last()).isEqualTo(1);
+    assertThat(leader.replication.ledgers().readLocal(FIRST.id(), 0).orElseThrow().last())
+        .isEqualTo(1);
     leader.kill();
     cluster.simulation.network().heal();
     assertThat(numbers(answers)).containsExactly(1L, 1L, 1L);
@@ -114,12 +129,12 @@ final class AppendBundleTest {
     assertThat(numbers(begin(List.of(FIRST), 1))).containsExactly(1L);
     leader = leaderOf(FIRST);
     client = cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
-    long stuck = arcOf(FIRST);
-    Id other = leader.peer.id();
-    assertThat(arcOf(other)).isNotEqualTo(stuck);
+    long stuck = arcOf(FIRST.id());
+    List<LedgerName> others = near(leader.peer.id(), 2);
+    assertThat(arcOf(others.get(0).id())).isNotEqualTo(stuck);
     cluster.lost = message -> message instanceof LogMessage.Append append && append.arc() == stuck;
     List<Cluster.Answer<Appended>> answers =
-        begin(List.of(FIRST, FIRST.next(), other, other.next()), 1);
+        begin(List.of(FIRST, LEDGERS.get(1), others.get(0), others.get(1)), 1);
     cluster.run(Duration.ofMillis(200));
     assertThat(answers).map(Cluster.Answer::isReachable).containsExactly(false, false, true, true);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 final class CheckerTest {
   private static final int KEYS = 6;
   private static final int MAX_NODES = 7;
-  private static final Id LEDGER = Id.ofKey("ledger");
+  private static final LedgerName LEDGER = LedgerName.of("ledger");
   private static final Id COLLECTION = CountingHandler.KIND.collection("collection");
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -82,7 +83,7 @@ final class CountingHandler implements ItemCollections.Handler {
 
   /** What is asked of an item collection. */
   static Message request(long number) {
-    return new LedgerMessage.ReadLedger(Id.ZERO, number);
+    return new LedgerMessage.ReadLedger(LedgerName.of("count"), number);
   }
 
   private static long number(Message request) {

@@ -7,6 +7,7 @@ import io.kringle.WriteCondition;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -111,7 +112,7 @@ final class InvalidWriteTest {
         Id.ofKey(write.key()), new RecordMessage.WriteRequest(OP, write, 0, 0), replies::add);
     service.add(
         new LedgerMessage.Add(
-            Id.ofKey("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),
+            LedgerName.of("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),
         replies::add);
 
     assertThat(replies).hasSize(2).allMatch(ClientMessage.NotLeader.class::isInstance);

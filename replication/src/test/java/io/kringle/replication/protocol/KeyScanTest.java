@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
@@ -213,7 +214,7 @@ class KeyScanTest {
             done ->
                 node.replication
                     .ledgers()
-                    .append(Id.ofKey("l"), Bytes.EMPTY, Cluster.TIMEOUT, done)));
+                    .append(LedgerName.of("l"), Bytes.EMPTY, Cluster.TIMEOUT, done)));
     assertThat(node.disk.keyWrites() - before).isEqualTo(3);
     node.write(
         new Write(

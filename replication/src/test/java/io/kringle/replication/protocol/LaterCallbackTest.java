@@ -8,11 +8,11 @@ import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
-import io.kringle.ring.Id;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class LaterCallbackTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Id LEDGER = Id.ofKey("ledger");
+  private static final LedgerName LEDGER = LedgerName.of("ledger");
   private static final Bytes TOO_LARGE = Bytes.of(new byte[ReplicationConfig.MAX_RECORD_BYTES + 1]);
 
   private interface Call {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
 import io.kringle.replication.Ledgers.Page;
@@ -24,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items that one node appends in one turn: one entry of the log, and one record. */
 final class LedgerBatchTest {
-  private static final Id LEDGER = Id.ofKey("news");
+  private static final LedgerName LEDGER_NAME = LedgerName.of("news");
+  private static final Id LEDGER = LEDGER_NAME.id();
 
   private final Cluster cluster =
       new Cluster(4, ReplicationConfig.DEFAULT.withAuditEvery(Duration.ofSeconds(30)));
@@ -65,7 +67,11 @@ final class LedgerBatchTest {
             at.replication
                 .ledgers()
                 .append(
-                    LEDGER, Optional.of(text), Bytes.utf8(text), Cluster.TIMEOUT, answers.get(i));
+                    LEDGER_NAME,
+                    Optional.of(text),
+                    Bytes.utf8(text),
+                    Cluster.TIMEOUT,
+                    answers.get(i));
           }
         });
     return answers;
@@ -83,7 +89,7 @@ final class LedgerBatchTest {
   private Page read(Cluster.Node at, long after) {
     return valueOf(
         at.<Page>call(
-            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.TIMEOUT, answer)));
+            answer -> at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
   }
 
   private static <T> T valueOf(Result<T> result) {
@@ -129,7 +135,7 @@ final class LedgerBatchTest {
     leader()
         .<Retention>call(
             answer ->
-                leader().replication.ledgers().retain(LEDGER, three, Cluster.TIMEOUT, answer));
+                leader().replication.ledgers().retain(LEDGER_NAME, three, Cluster.TIMEOUT, answer));
     numbers(begin(follower(), texts("a", 5)));
     assertThat(read(follower(), 0))
         .isEqualTo(new Page(4, 6, List.of(item(4, "a3"), item(5, "a4"), item(6, "a5"))));
@@ -147,7 +153,10 @@ final class LedgerBatchTest {
     leader()
         .<Retention>call(
             answer ->
-                leader().replication.ledgers().retain(LEDGER, eighty, Cluster.TIMEOUT, answer));
+                leader()
+                    .replication
+                    .ledgers()
+                    .retain(LEDGER_NAME, eighty, Cluster.TIMEOUT, answer));
     Set<Long> stored = new TreeSet<>();
     for (long last = 2; last <= 120; last++) {
       appendAll(follower(), "a" + last);

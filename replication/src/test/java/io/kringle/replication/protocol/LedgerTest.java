@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Ledgers: numbered without gap or reuse, each item once, the oldest going. */
 final class LedgerTest {
   private static final String NAME = "news";
-  private static final Id LEDGER = Id.ofKey(NAME);
+  private static final LedgerName LEDGER_NAME = LedgerName.of(NAME);
+  private static final Id LEDGER = LEDGER_NAME.id();
 
   private final Cluster cluster =
       new Cluster(
@@ -63,7 +65,9 @@ final class LedgerTest {
     at.later(
         Duration.ZERO,
         () ->
-            at.replication.ledgers().append(LEDGER, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
+            at.replication
+                .ledgers()
+                .append(LEDGER_NAME, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
     return answer;
   }
 
@@ -73,14 +77,14 @@ final class LedgerTest {
                 answer ->
                     at.replication
                         .ledgers()
-                        .append(LEDGER, Bytes.utf8(payload), Cluster.TIMEOUT, answer)))
+                        .append(LEDGER_NAME, Bytes.utf8(payload), Cluster.TIMEOUT, answer)))
         .sequence();
   }
 
   private Page read(Cluster.Node at, long after) {
     return valueOf(
         at.<Page>call(
-            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.TIMEOUT, answer)));
+            answer -> at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
   }
 
   private void retain(Retention retention) {
@@ -88,7 +92,9 @@ final class LedgerTest {
     assertThat(
             at.<Retention>call(
                 answer ->
-                    at.replication.ledgers().retain(LEDGER, retention, Cluster.TIMEOUT, answer)))
+                    at.replication
+                        .ledgers()
+                        .retain(LEDGER_NAME, retention, Cluster.TIMEOUT, answer)))
         .isEqualTo(Result.ok(retention));
   }
 
@@ -134,7 +140,7 @@ final class LedgerTest {
             item(1, "item 1"), item(2, "item 2"), item(3, "item 3"), item(4, "item 4"));
   }
 
-  private long appendOnce(Cluster.Node at, Id ledger, String key, String payload) {
+  private long appendOnce(Cluster.Node at, LedgerName ledger, String key, String payload) {
     return valueOf(
             at.<Appended>call(
                 answer ->
@@ -152,14 +158,14 @@ final class LedgerTest {
   @Test
   void idempotencyKeyDeduplicatesAppendsAcrossNodes() {
     grow(6);
-    assertThat(appendOnce(cluster.node(1), LEDGER, "a", "one")).isEqualTo(1);
+    assertThat(appendOnce(cluster.node(1), LEDGER_NAME, "a", "one")).isEqualTo(1);
     assertThat(append(anyNode(), "two")).isEqualTo(2);
-    assertThat(appendOnce(cluster.node(4), LEDGER, "a", "other")).isEqualTo(1);
-    assertThat(appendOnce(cluster.node(4), LEDGER, "b", "three")).isEqualTo(3);
-    assertThat(appendOnce(cluster.node(4), Id.ofKey("other news"), "a", "one")).isEqualTo(1);
+    assertThat(appendOnce(cluster.node(4), LEDGER_NAME, "a", "other")).isEqualTo(1);
+    assertThat(appendOnce(cluster.node(4), LEDGER_NAME, "b", "three")).isEqualTo(3);
+    assertThat(appendOnce(cluster.node(4), LedgerName.of("other news"), "a", "one")).isEqualTo(1);
     leader().kill();
     cluster.run(Duration.ofSeconds(30));
-    assertThat(appendOnce(anyNode(), LEDGER, "a", "one")).isEqualTo(1);
+    assertThat(appendOnce(anyNode(), LEDGER_NAME, "a", "one")).isEqualTo(1);
     assertThat(read(anyNode(), 0).items())
         .containsExactly(item(1, "one"), item(2, "two"), item(3, "three"));
   }
@@ -170,7 +176,7 @@ final class LedgerTest {
         answer ->
             at.replication
                 .ledgers()
-                .appendAt(LEDGER, sequence, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
+                .appendAt(LEDGER_NAME, sequence, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
   }
 
   @Test
@@ -414,7 +420,10 @@ final class LedgerTest {
     leader.later(
         Duration.ZERO,
         () ->
-            leader.replication.ledgers().retain(LEDGER, Retention.DEFAULT, Cluster.TIMEOUT, bound));
+            leader
+                .replication
+                .ledgers()
+                .retain(LEDGER_NAME, Retention.DEFAULT, Cluster.TIMEOUT, bound));
     cluster.run(Cluster.TIMEOUT.plusSeconds(1));
     assertThat(List.of(outcome(item.get()), outcome(bound.get())))
         .containsOnly(Failure.Kind.OUTCOME_UNKNOWN.name());

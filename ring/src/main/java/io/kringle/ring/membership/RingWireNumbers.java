@@ -2,6 +2,7 @@ package io.kringle.ring.membership;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import io.kringle.ring.SignedPeer;
 
@@ -34,9 +35,10 @@ public final class RingWireNumbers {
         .add(30, RingMessage.Ballot.class)
         .add(31, RingMessage.VoteRequest.class)
         .add(32, RingMessage.Vote.class);
-    schema.allowFromClients(RingMessage.LeavesRequest.class);
+    schema.allowFromAllClients(RingMessage.LeavesRequest.class);
     // The receiver only probes the peer, and only if it is a leaf.
-    schema.allowFromClientsIf(
-        RingMessage.Suspected.class, (client, doubt) -> !doubt.peer().isClient());
+    schema.allowFromClients(
+        RingMessage.Suspected.class,
+        doubt -> Requirement.rule("about a member", sender -> !doubt.peer().isClient()));
   }
 }

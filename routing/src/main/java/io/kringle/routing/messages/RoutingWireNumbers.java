@@ -1,5 +1,6 @@
 package io.kringle.routing.messages;
 
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 
 /**
@@ -32,13 +33,13 @@ public final class RoutingWireNumbers {
         .add(67, RoutingMessage.SignedNearestReply.class)
         .add(68, RoutingMessage.Referral.class);
     schema
-        .allowFromClients(
+        .allowFromAllClients(
             RoutingMessage.Acks.class,
             RoutingMessage.Nack.class,
             RoutingMessage.Reply.class,
             RoutingMessage.Refusal.class,
             RoutingMessage.Ping.class,
             RoutingMessage.InProgress.class)
-        .allowFromClientsIf(RoutingMessage.Hop.class, (client, hop) -> hop.origin().equals(client));
+        .allowFromClients(RoutingMessage.Hop.class, hop -> Requirement.from(hop.origin()));
   }
 }

@@ -51,7 +51,7 @@ final class LateAcquireTest {
   @Test
   void aCopyAfterTheReleaseTakesNoLease() {
     assertThat(acquire()).isInstanceOf(Queued.class);
-    send(2, new Withdraw(List.of(ID), false));
+    send(2, new Withdraw(Optional.empty(), List.of(ID), false));
 
     assertNextLeaderIgnoresAcquire();
   }
@@ -67,7 +67,7 @@ final class LateAcquireTest {
 
   @Test
   void aRequestThatItsWithdrawalHasOvertakenTakesNoLease() {
-    send(2, new Withdraw(List.of(ID), true));
+    send(2, new Withdraw(Optional.empty(), List.of(ID), true));
 
     assertNextLeaderIgnoresAcquire();
   }

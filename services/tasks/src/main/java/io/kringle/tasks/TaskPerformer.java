@@ -1,6 +1,7 @@
 package io.kringle.tasks;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,6 +18,9 @@ public interface TaskPerformer {
 
   /** Starts an attempt, and calls {@code done} once with its outcome, within a step. */
   void perform(Run run, Consumer<Outcome> done);
+
+  /** Reports that the worker has stopped, because this client may not run the queue's tasks. */
+  default void denied(Failure denial) {}
 
   /** Reports that the attempt has lost its task, which was cancelled or runs elsewhere. */
   void revoked(Run run);

@@ -159,7 +159,7 @@ final class FuzzedRing {
     corpus.learn(new BlobMessage.AwaitCopies(put), catalog);
     corpus.learn(new BlobMessage.Publish(put), catalog);
     corpus.learn(new BlobMessage.Report(self, BlobMessage.Intent.STAY, List.of(copy)), catalog);
-    corpus.learn(new BlobMessage.Lookup(blob.id().hex(), true, true), catalog);
+    corpus.learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);
     corpus.learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
     corpus.learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Endpoint;
@@ -11,6 +12,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
@@ -56,22 +58,26 @@ final class HostileClient implements Inbound {
 
   /** Returns whether a message is well-formed and allowed, at every depth. */
   static boolean isPermitted(Peer client, Message message) {
-    return isPermitted(client, message, 0);
+    return isPermitted(client, message, Optional.empty(), 0);
   }
 
-  private static boolean isPermitted(Peer client, Message message, int depth) {
-    Class<?> type = message.getClass();
-    return Corpus.SCHEMA.isAllowedFromClients(type)
-        && Corpus.SCHEMA
-            .clientCondition(type)
-            .filter(rule -> !rule.test().test(client, message))
-            .isEmpty()
+  private static boolean isPermitted(
+      Peer client, Message message, Optional<Id> collection, int depth) {
+    Requirement.Sender sender = new Requirement.Sender(client, Grant.OPEN, collection);
+    Optional<Id> addressed =
+        message instanceof CollectionRequest request
+            ? Optional.of(request.collection())
+            : Optional.empty();
+    return Corpus.SCHEMA
+            .requirement(message)
+            .filter(needed -> needed.check(sender).isEmpty())
+            .isPresent()
         && Corpus.body(message)
             .map(
                 body ->
                     depth < 2
                         && Corpus.decode(body.array())
-                            .filter(inner -> isPermitted(client, inner, depth + 1))
+                            .filter(inner -> isPermitted(client, inner, addressed, depth + 1))
                             .isPresent())
             .orElse(true);
   }

@@ -46,6 +46,8 @@ final class EventLog {
           "relay-refused",
           "connection-refused",
           "client-message-refused",
+          "client-message-denied",
+          "request-denied",
           "message-refused-by-peer");
 
   private static final Logger LOG = LoggerFactory.getLogger(EventLine.LOGGER);

@@ -14,7 +14,7 @@ public sealed interface TokenMessage extends Message {
         .addCarried(287, VerifyToken.class)
         .addCarried(288, TokenVerified.class)
         // Only someone who has seen a token learns anything about it.
-        .allowFromClients(VerifyToken.class);
+        .allowFromAllClients(VerifyToken.class);
   }
 
   /** Asks whether a {@link io.kringle.auth.Claim} is true. */

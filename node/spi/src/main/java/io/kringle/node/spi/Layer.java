@@ -1,5 +1,6 @@
 package io.kringle.node.spi;
 
+import io.kringle.common.access.Role;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -83,6 +84,11 @@ public interface Layer {
   /** Returns bounded lists of names for {@link io.kringle.NodeInfo#resources}, by unique kind. */
   default Map<String, List<String>> resources() {
     return Map.of();
+  }
+
+  /** Returns the role that a client needs for one of the {@link #resources} to be listed. */
+  default Role resourceRole() {
+    return Role.MONITOR;
   }
 
   /**

@@ -1,9 +1,11 @@
 package io.kringle.node.spi;
 
 import io.kringle.Health;
+import io.kringle.MemberList;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
@@ -13,6 +15,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.RingView;
 import io.kringle.routing.Routing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,6 +55,14 @@ public interface ProtocolStack extends Inbound {
    * @param acceptsRecent whether an answer from the last seconds will do, as for a further page
    */
   void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done);
+
+  /**
+   * Lists the members for an operation that needs a role. On a client, the reports have only the
+   * {@linkplain Layer#resources resources} that its token permits.
+   *
+   * @param done fails only with {@code PERMISSION_DENIED}
+   */
+  void listMembers(Role role, Duration timeout, Consumer<Result<MemberList>> done);
 
   Layers layers();
 

@@ -1,5 +1,6 @@
 package io.kringle.transport.nat;
 
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import io.kringle.transport.nat.NatMessage.Accepted;
 import io.kringle.transport.nat.NatMessage.Call;
@@ -38,11 +39,11 @@ public final class NatWireNumbers {
         .add(872, PunchOffer.class)
         .add(873, PunchAnswer.class)
         .add(874, PunchSync.class)
-        .allowFromClients(Find.class, Observe.class, DialBack.class, PunchSync.class)
+        .allowFromAllClients(Find.class, Observe.class, DialBack.class, PunchSync.class)
         // A client's addresses cannot be verified. Candidates limits what they can cause.
-        .allowFromClientsIf(Reserve.class, (client, message) -> true)
-        .allowFromClientsIf(Call.class, (client, message) -> true)
-        .allowFromClientsIf(PunchOffer.class, (client, message) -> true)
-        .allowFromClientsIf(PunchAnswer.class, (client, message) -> true);
+        .allowFromClients(Reserve.class, message -> Requirement.NONE)
+        .allowFromClients(Call.class, message -> Requirement.NONE)
+        .allowFromClients(PunchOffer.class, message -> Requirement.NONE)
+        .allowFromClients(PunchAnswer.class, message -> Requirement.NONE);
   }
 }

@@ -6,7 +6,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.ring.Id;
+import io.kringle.replication.LedgerName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ public final class GroupLags {
     GroupName name = new GroupName(entry.topic(), entry.name());
     Async<Optional<GroupLag>> lag =
         inspector
-            .summary(Id.ofKey(name.topic()))
+            .summary(LedgerName.of(name.topic()))
             .then(messages -> inspector.group(entry, messages))
             .map(group -> group.map(found -> new GroupLag(name, found.lag())));
     return done ->

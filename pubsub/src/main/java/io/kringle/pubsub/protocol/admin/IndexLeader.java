@@ -18,6 +18,7 @@ import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -36,6 +37,10 @@ record IndexLeader(ServiceContext context) implements ServiceState {
     return ReplicatedService.of(CollectionKind.TOPIC_INDEX, IndexLeader::new)
         .idempotent(UpdateIndex.class, IndexLeader::update)
         .query(ReadIndex.class, IndexLeader::page)
+        .query(
+            IndexMessage.ReadConsumers.class,
+            (leader, read) ->
+                leader.page(new ReadIndex(Id.ofKey(read.topic()).toString(), read.after())))
         .query(
             CountMembers.class,
             (leader, count) -> Result.ok(new MemberCount(members.applyAsInt(count.group()))))

@@ -11,10 +11,10 @@ import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
 import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Id;
 import java.util.function.ToIntFunction;
 
 /**
@@ -30,6 +30,7 @@ public final class TopicAdmin {
   private final TopicIndex index;
   private final TopicInspector inspector;
   private final GroupLags lags;
+  private final Republisher republisher;
 
   /** Starts to serve the index; {@code members} counts the members of a group that is led here. */
   public TopicAdmin(
@@ -42,6 +43,8 @@ public final class TopicAdmin {
     index = new TopicIndex(context, services, members);
     inspector = new TopicInspector(context, index);
     lags = new GroupLags(context, index, inspector);
+    republisher = new Republisher(context, topics, index);
+    republisher.serve();
   }
 
   public TopicIndex index() {
@@ -52,6 +55,10 @@ public final class TopicAdmin {
     return inspector;
   }
 
+  public Republisher republisher() {
+    return republisher;
+  }
+
   public GroupLags lags() {
     return lags;
   }
@@ -59,18 +66,18 @@ public final class TopicAdmin {
   /** Deletes a topic as {@link io.kringle.KringleTopics#delete} specifies. */
   public Async<Boolean> delete(String topic) {
     Async<Boolean> deletion =
-        clear(Id.ofKey(topic))
+        clear(LedgerName.of(topic))
             .then(cleared -> clear(MessageChunks.ledger(topic)))
             .then(cleared -> deleteConsumers(topic, ""));
     return inspector.describe(topic).then(status -> deletion.map(deleted -> status.isPresent()));
   }
 
   /** Removes the items that a ledger has now, and resets its retention. */
-  private Async<Boolean> clear(Id ledger) {
+  private Async<Boolean> clear(LedgerName ledger) {
     return inspector.summary(ledger).then(summary -> trim(ledger, summary, summary.last() + 1));
   }
 
-  private Async<Boolean> trim(Id ledger, Summary summary, long before) {
+  private Async<Boolean> trim(LedgerName ledger, Summary summary, long before) {
     if (summary.firstStored() >= before && summary.retention().equals(Retention.DEFAULT)) {
       return Async.of(true);
     }
@@ -102,7 +109,7 @@ public final class TopicAdmin {
     GroupName group = new GroupName(entry.topic(), entry.name());
     // The offset is read first: a member that joins after the count commits a newer one.
     return context
-        .read(group.ledger(), 0)
+        .read(group.ledgerName(), 0)
         .then(
             page ->
                 index
@@ -126,7 +133,7 @@ public final class TopicAdmin {
         context
             .ledgers()
             .appendAt(
-                group.ledger(),
+                group.ledgerName(),
                 page.last() + 1,
                 CommittedOffset.DELETED,
                 context.ledgerTimeout(),

@@ -5,6 +5,7 @@ import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.CountMembers;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
@@ -35,10 +36,10 @@ import java.util.function.ToIntFunction;
  */
 public final class TopicIndex {
   /** Keyed by name. */
-  static final Id TOPICS = CollectionKind.TOPIC_INDEX.collection("topics");
+  public static final Id TOPICS = CollectionKind.TOPIC_INDEX.collection("topics");
 
   /** Keyed by the hash of the topic, then by kind and the hash of the name. */
-  static final Id CONSUMERS = CollectionKind.TOPIC_INDEX.collection("topic consumers");
+  public static final Id CONSUMERS = CollectionKind.TOPIC_INDEX.collection("topic consumers");
 
   /** Beyond this, the oldest name is forgotten, and registered again at its next use. */
   private static final int MAX_REMEMBERED = 4_096;
@@ -54,7 +55,12 @@ public final class TopicIndex {
     this.service = IndexLeader.start(host, members);
   }
 
-  static Id collection(IndexEntry entry) {
+  /** Returns the collection next to a group's ledger, whose leader is the dispatcher. */
+  public static Id collection(GroupName group) {
+    return CollectionKind.TOPIC_INDEX.collection(group.ledger());
+  }
+
+  public static Id collection(IndexEntry entry) {
     return entry.kind() == Kind.TOPIC ? TOPICS : CONSUMERS;
   }
 
@@ -116,7 +122,7 @@ public final class TopicIndex {
   }
 
   Async<IndexPage> consumers(String topic, String after) {
-    return call(CONSUMERS, new ReadIndex(Id.ofKey(topic).toString(), after));
+    return call(CONSUMERS, new IndexMessage.ReadConsumers(topic, after));
   }
 
   Async<IndexPage> allConsumers(String after) {
@@ -127,10 +133,8 @@ public final class TopicIndex {
     return service.term(CONSUMERS).isPresent();
   }
 
-  /** Addresses the collection next to the group's ledger, whose leader is the dispatcher. */
   Async<Integer> countMembers(GroupName group) {
-    Id collection = CollectionKind.TOPIC_INDEX.collection(group.ledger());
-    return call(collection, new CountMembers(group)).map(MemberCount::members);
+    return call(collection(group), new CountMembers(group)).map(MemberCount::members);
   }
 
   private <R extends Message> Async<R> call(Id collection, LeaderRequest<R> request) {

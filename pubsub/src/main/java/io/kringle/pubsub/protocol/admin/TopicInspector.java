@@ -13,9 +13,9 @@ import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
-import io.kringle.ring.Id;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class TopicInspector {
 
   /** Describes a topic; empty if it does not exist. */
   public Async<Optional<TopicStatus>> describe(String topic) {
-    return summary(Id.ofKey(topic))
+    return summary(LedgerName.of(topic))
         .then(
             messages ->
                 summary(MessageChunks.ledger(topic))
@@ -105,7 +105,7 @@ public final class TopicInspector {
         || !topic.retention().equals(Retention.DEFAULT);
   }
 
-  Async<Summary> summary(Id ledger) {
+  Async<Summary> summary(LedgerName ledger) {
     return done -> context.ledgers().describe(ledger, context.ledgerTimeout(), done);
   }
 
@@ -136,7 +136,7 @@ public final class TopicInspector {
   Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
     GroupName name = new GroupName(entry.topic(), entry.name());
     return context
-        .read(name.ledger(), 0)
+        .read(name.ledgerName(), 0)
         .then(
             page -> index.countMembers(name).map(members -> group(name, page, messages, members)));
   }

@@ -131,7 +131,7 @@ public final class Anycast {
     if (probing > 0 || offering > 0) {
       return;
     }
-    if (open() > 0 && !isLate() && !isWhole) {
+    if (open() > 0 && !isLate() && !isWhole && !outcome.isDenied()) {
       retryLater();
     } else {
       outcome.ended(isLate(), open() > 0);

@@ -71,6 +71,11 @@ public final class AnycastOutcome {
     }
   }
 
+  /** Returns whether this client may not send to the topic. */
+  boolean isDenied() {
+    return rootMissing != null && rootMissing.kind() == Failure.Kind.PERMISSION_DENIED;
+  }
+
   void rootFound() {
     rootMissing = null;
   }

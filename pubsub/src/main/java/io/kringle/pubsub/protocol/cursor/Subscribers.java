@@ -75,6 +75,11 @@ public final class Subscribers {
     }
   }
 
+  /** Fails the waiting subscribers, and ends the confirmed ones. */
+  public void endAll(Failure reason) {
+    List.copyOf(all).forEach(local -> local.cutOff(reason));
+  }
+
   private void remove(Local local) {
     if (all.remove(local) && all.isEmpty()) {
       emptied.run();
@@ -219,8 +224,10 @@ public final class Subscribers {
     }
 
     private void cutOff(Failure reason) {
+      Consumer<Result<Subscription>> done = waiting;
       end(() -> {});
-      context.later(() -> notifyEnded(reason));
+      context.later(
+          done == null ? () -> notifyEnded(reason) : () -> done.accept(Result.failed(reason)));
     }
 
     private void notifyEnded(Failure reason) {

@@ -5,8 +5,8 @@ import io.kringle.common.Bytes;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class TopicPageReader {
 
   public static Async<List<Event>> read(TopicsContext context, String topic, long after) {
     return context
-        .read(Id.ofKey(topic), after)
+        .read(LedgerName.of(topic), after)
         .then(page -> new TopicPageReader(context, topic).readOn(page.items().iterator()));
   }
 

@@ -6,9 +6,9 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,13 +42,13 @@ public final class DurableSubscription {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /** Retains several entries, so that a former holder that writes again still sees the takeover. */
-  private static final Retention RETENTION = new Retention(8, 1 << 16, Records.MAX_TTL);
+  public static final Retention RETENTION = new Retention(8, 1 << 16, Records.MAX_TTL);
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final String topic;
   private final String name;
-  private final Id ledger;
+  private final LedgerName ledger;
   private final LongSupplier offset;
   private final IntSupplier epoch;
   private final Consumer<Failure> lost;
@@ -72,7 +72,7 @@ public final class DurableSubscription {
    *
    * @param offset supplies the sequence number up to which all messages are acknowledged
    * @param epoch supplies the topic's epoch, to which that number refers
-   * @param lost called once if the subscription is taken over or deleted
+   * @param lost called once if the subscription is taken over, deleted or denied
    */
   public DurableSubscription(
       TopicsContext context,
@@ -92,7 +92,7 @@ public final class DurableSubscription {
     this.lost = lost;
   }
 
-  Id ledger() {
+  LedgerName ledger() {
     return ledger;
   }
 
@@ -257,7 +257,14 @@ public final class DurableSubscription {
         .start(either(then, otherwise));
   }
 
-  private static <T> Consumer<Result<T>> either(Consumer<T> then, Runnable otherwise) {
-    return result -> result.proceed(failed -> otherwise.run(), then);
+  private <T> Consumer<Result<T>> either(Consumer<T> then, Runnable otherwise) {
+    return result -> {
+      if (result.denial().isPresent() && !isClosed) {
+        stop();
+        lost.accept(result.denial().get());
+      } else {
+        result.proceed(failed -> otherwise.run(), then);
+      }
+    };
   }
 }

@@ -4,10 +4,8 @@ import io.kringle.Retention;
 import io.kringle.common.Async;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.ring.Id;
+import io.kringle.replication.LedgerName;
 import io.kringle.ring.Peer;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,28 +13,22 @@ import java.util.Map;
 /**
  * Tracks the durable subscriptions of this node's subscribers; each has one subscriber at most.
  *
- * <p>Each subscription has its own ledger. The id is the hash of topic and name, separated by a
- * byte that never occurs in UTF-8, so it cannot collide with a topic or another subscription.
+ * <p>Each subscription has its own ledger.
  */
 public final class DurableSubscriptions {
-  private static final int BETWEEN = 0xFF;
 
   /** Lets the ledger of a deleted subscription expire. */
   private static final Retention NOTHING = new Retention(1, 1, Duration.ofMillis(1));
 
   private final TopicsContext context;
-  private final Map<Id, DurableSubscription> held = new LinkedHashMap<>();
+  private final Map<LedgerName, DurableSubscription> held = new LinkedHashMap<>();
 
   public DurableSubscriptions(TopicsContext context) {
     this.context = context;
   }
 
-  public static Id ledger(String topic, String name) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(topic.getBytes(StandardCharsets.UTF_8));
-    bytes.write(BETWEEN);
-    bytes.writeBytes(name.getBytes(StandardCharsets.UTF_8));
-    return Id.hash(bytes.toByteArray());
+  public static LedgerName ledger(String topic, String name) {
+    return LedgerName.of(topic, name);
   }
 
   /** Registers the new holder, and evicts any former local holder. */
@@ -75,7 +67,7 @@ public final class DurableSubscriptions {
   }
 
   private Async<Boolean> forget(String topic, String name, DurableState state) {
-    Id ledger = ledger(topic, name);
+    LedgerName ledger = ledger(topic, name);
     DurableEntry entry =
         new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, 0, context.self());
     return context

@@ -9,6 +9,7 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -25,7 +26,9 @@ record DeadLetterTopic(TopicsContext context, TopicOperations topics, GroupName 
 
   /** Reads a message or manifest from the source topic; empty if it is no longer retained. */
   Async<Optional<Bytes>> read(long sequence) {
-    return context.read(Id.ofKey(name.topic()), sequence - 1).map(page -> find(sequence, page));
+    return context
+        .read(LedgerName.of(name.topic()), sequence - 1)
+        .map(page -> find(sequence, page));
   }
 
   private static Optional<Bytes> find(long sequence, Ledgers.Page page) {

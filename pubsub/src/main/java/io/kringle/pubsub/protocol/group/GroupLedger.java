@@ -8,6 +8,7 @@ import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class GroupLedger {
               + " committed one since");
 
   private final TopicsContext context;
+  private final LedgerName name;
   private final Id ledger;
   private final TreeSet<Long> done = new TreeSet<>();
 
@@ -65,9 +67,10 @@ final class GroupLedger {
   private boolean isDirty;
   private boolean isWriting;
 
-  GroupLedger(TopicsContext context, GroupName name) {
+  GroupLedger(TopicsContext context, GroupName group) {
     this.context = context;
-    this.ledger = name.ledger();
+    this.name = group.ledgerName();
+    this.ledger = name.id();
   }
 
   /**
@@ -120,7 +123,7 @@ final class GroupLedger {
   }
 
   void create(Consumer<Result<Retention>> created) {
-    context.retain(ledger, RETENTION).start(created);
+    context.retain(name, RETENTION).start(created);
   }
 
   void begin(long after) {
@@ -225,7 +228,7 @@ final class GroupLedger {
     context
         .ledgers()
         .appendAt(
-            ledger,
+            name,
             sequence + 1,
             offset.toBytes(),
             context.ledgerTimeout(),

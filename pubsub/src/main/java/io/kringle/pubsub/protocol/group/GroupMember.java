@@ -108,16 +108,17 @@ final class GroupMember implements Membership {
   }
 
   void begin() {
-    timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::giveUp);
+    Failure late =
+        Failure.of(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name);
+    timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, () -> giveUp(late));
     report();
   }
 
-  private void giveUp() {
+  private void giveUp(Failure reason) {
     Consumer<Result<Membership>> waiting = confirmed;
     if (waiting != null) {
       end();
-      waiting.accept(
-          Result.failed(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name));
+      waiting.accept(Result.failed(reason));
     }
   }
 
@@ -318,6 +319,7 @@ final class GroupMember implements Membership {
       pause = isNew ? Duration.ZERO : RETRY_DELAY;
     } else {
       dispatcher = Optional.empty();
+      answer.denial().ifPresent(this::giveUp);
     }
     if (!hasEnded) {
       next = context.after(pause, this::report);

@@ -6,10 +6,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Id;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,8 +26,7 @@ import java.util.function.Consumer;
  * subscribers never see the message. If a chunk is no longer retained, the message is reported as
  * missed.
  *
- * <p>The chunk ledger has the same byte and age limits as the topic. Its id is the hash of the
- * topic's name prefixed with a byte that never occurs in UTF-8, so it cannot collide with a topic.
+ * <p>The chunk ledger has the same byte and age limits as the topic.
  *
  * <p>Invariant: at most {@value #MAX_CONCURRENT_WRITES} messages are being split and {@value
  * #MAX_CONCURRENT_READS} reassembled, each of at most {@link TopicOperations#MAX_MESSAGE_BYTES}.
@@ -41,7 +38,6 @@ public final class MessageChunks {
 
   private static final int MAX_CONCURRENT_WRITES = 8;
   private static final int MAX_CONCURRENT_READS = 2;
-  private static final int NAME_PREFIX = 0xFF;
 
   private final Ledgers ledgers;
   private final Duration timeout;
@@ -50,16 +46,15 @@ public final class MessageChunks {
   private int publishing;
   private int reading;
 
-  private record ReadKey(Id ledger, ChunkManifest manifest) {}
+  private record ReadKey(LedgerName ledger, ChunkManifest manifest) {}
 
   public MessageChunks(Ledgers ledgers, Duration timeout) {
     this.ledgers = ledgers;
     this.timeout = timeout;
   }
 
-  public static Id ledger(String topic) {
-    byte[] name = topic.getBytes(StandardCharsets.UTF_8);
-    return Id.hash(ByteBuffer.allocate(name.length + 1).put((byte) NAME_PREFIX).put(name).array());
+  public static LedgerName ledger(String topic) {
+    return LedgerName.of("", topic);
   }
 
   /**
@@ -86,7 +81,7 @@ public final class MessageChunks {
         .start(
             stored -> {
               if (stored instanceof Result.Ok<ChunkManifest> ok) {
-                ledgers.append(Id.ofKey(topic), once, ok.value().encode(), timeout, ended);
+                ledgers.append(LedgerName.of(topic), once, ok.value().encode(), timeout, ended);
               } else if (stored instanceof Result.Failed<?> failed) {
                 ended.accept(notPublished(failed.failure()));
               }

@@ -2,8 +2,8 @@ package io.kringle.pubsub.protocol.support;
 
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ public final class PageFetcher {
   private int inFlight;
   private long kept;
 
-  private record PageKey(Id ledger, long after) {}
+  private record PageKey(LedgerName ledger, long after) {}
 
   public PageFetcher(Ledgers ledgers, Duration timeout) {
     this.ledgers = ledgers;
@@ -36,7 +36,7 @@ public final class PageFetcher {
   }
 
   /** Reads the page after a sequence number; {@code done} runs in a later step. */
-  public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
+  public void read(LedgerName ledger, long after, Consumer<Result<Ledgers.Page>> done) {
     waiting.computeIfAbsent(new PageKey(ledger, after), key -> new ArrayList<>()).add(done);
     next();
   }

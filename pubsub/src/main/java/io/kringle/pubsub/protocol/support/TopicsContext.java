@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -69,15 +70,15 @@ public record TopicsContext(
     return config.publishTimeout();
   }
 
-  public Async<Ledgers.Page> read(Id ledger, long after) {
+  public Async<Ledgers.Page> read(LedgerName ledger, long after) {
     return done -> ledgers.read(ledger, after, ledgerTimeout(), done);
   }
 
-  public Async<Ledgers.Appended> append(Id ledger, Bytes item) {
+  public Async<Ledgers.Appended> append(LedgerName ledger, Bytes item) {
     return done -> ledgers.append(ledger, item, ledgerTimeout(), done);
   }
 
-  public Async<Retention> retain(Id ledger, Retention retention) {
+  public Async<Retention> retain(LedgerName ledger, Retention retention) {
     return done -> ledgers.retain(ledger, retention, ledgerTimeout(), done);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.common.Invariant;
+import io.kringle.common.access.Role;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -53,9 +54,16 @@ public final class Children {
     return peers().stream().filter(peer -> !peer.isClient()).toList();
   }
 
-  /** Returns the child with this id, if it is a client. */
+  /** Returns the child with this id, if it is a client that may accept anycasts. */
   public Optional<Peer> client(Id id) {
-    return Optional.ofNullable(children.get(id)).map(child -> child.peer).filter(Peer::isClient);
+    return Optional.ofNullable(children.get(id))
+        .map(child -> child.peer)
+        .filter(peer -> peer.isClient() && mayAccept(peer));
+  }
+
+  /** The topic was checked when the child joined. */
+  private boolean mayAccept(Peer child) {
+    return !child.isClient() || context.world().links().grant(child).has(Role.WORK);
   }
 
   List<Peer> peers() {
@@ -100,8 +108,10 @@ public final class Children {
             child -> now - child.lastSeen > limit || context.ring().isFailed(child.peer.id()));
   }
 
+  /** Returns the children to which an anycast may go. */
   List<TreeMessage.Branch> branches() {
     return children.values().stream()
+        .filter(child -> mayAccept(child.peer))
         .map(child -> new TreeMessage.Branch(child.peer, child.below))
         .toList();
   }

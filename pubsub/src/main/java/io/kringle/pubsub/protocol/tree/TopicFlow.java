@@ -10,6 +10,7 @@ import io.kringle.pubsub.protocol.cursor.Subscribers;
 import io.kringle.pubsub.protocol.cursor.TopicLog;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -171,7 +172,7 @@ final class TopicFlow {
       // An ancestor would have to dial the client to respond, so the client asks the root itself.
       context.counters().pulled++;
       isReadingLedger = true;
-      context.pages().read(key, log.last(), this::onPage);
+      context.pages().read(LedgerName.of(name), log.last(), this::onPage);
     }
   }
 

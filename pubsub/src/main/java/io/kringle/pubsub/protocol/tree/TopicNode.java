@@ -50,7 +50,7 @@ public final class TopicNode {
     this.log = new TopicLog(context, message -> flow().taken(message));
     this.children = new Children(context);
     this.subscribers =
-        new Subscribers(new TopicSource(context, name, key, log), durables, this::leaveIfUnneeded);
+        new Subscribers(new TopicSource(context, name, log), durables, this::leaveIfUnneeded);
     this.up = new ParentLink(context, name, key, this::below);
     this.flow = new TopicFlow(context, name, key, log, children, subscribers, up);
     this.turn = context.world().random().nextInt(1 << 16);

@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
@@ -14,9 +13,6 @@ import java.util.Optional;
 
 /** Reads an arc's share of one page of a scan in key order, at the leader. */
 final class KeyPageReader {
-  /** The lowest key above all internal keys. */
-  private static final String AFTER_INTERNAL = Names.INTERNAL.replace('/', (char) ('/' + 1));
-
   private final Replica replica;
   private final RecordMessage.ScanRequest request;
   private final List<String> expired;
@@ -45,12 +41,8 @@ final class KeyPageReader {
   Optional<RecordMessage.KeyPage> page() {
     boolean withValues = !request.keysOnly() && !request.countOnly();
     int wanted = request.countOnly() ? limit : share();
-    String prefix = request.prefix();
     KeyWalk walk = new KeyWalk(replica, ids, wanted, withValues, this::list);
-    Optional<String> next = walk.run(prefix, request.from(), key -> !KeyScan.matches(prefix, key));
-    if (next.filter(key -> !KeyScan.matches(prefix, key)).isPresent() && !walk.isDamaged()) {
-      next = walk.run(prefix, AFTER_INTERNAL, key -> false);
-    }
+    Optional<String> next = walk.run(request.prefix(), request.from());
     return walk.isDamaged()
         ? Optional.empty()
         : Optional.of(new RecordMessage.KeyPage(found, count, ids.to(), next));

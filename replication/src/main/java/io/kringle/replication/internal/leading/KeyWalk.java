@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
@@ -27,6 +28,9 @@ final class KeyWalk {
 
   /** An upper bound of what a reply holds per record, besides key, content type and value. */
   private static final int RECORD_OVERHEAD = 64;
+
+  /** The lowest key above all internal keys. */
+  private static final String AFTER_INTERNAL = Names.INTERNAL.replace('/', (char) ('/' + 1));
 
   private final Replica replica;
   private final Arc ids;
@@ -56,8 +60,19 @@ final class KeyWalk {
     this.each = each;
   }
 
-  /** Walks until a limit or a key to stop at; returns the first key that it did not visit. */
-  Optional<String> run(String prefix, String from, Predicate<String> stopsAt) {
+  /**
+   * Walks over the keys that {@linkplain KeyScan#matches match} a prefix, until a limit. Returns
+   * the first of them that it did not visit.
+   */
+  Optional<String> run(String prefix, String from) {
+    Predicate<String> isHidden = key -> !KeyScan.matches(prefix, key);
+    Optional<String> stop = run(prefix, from, isHidden);
+    return stop.filter(isHidden).isPresent() && !isDamaged()
+        ? run(prefix, AFTER_INTERNAL, key -> false)
+        : stop;
+  }
+
+  private Optional<String> run(String prefix, String from, Predicate<String> stopsAt) {
     next = Optional.empty();
     replica.node.storage.keys(
         prefix,

@@ -186,7 +186,7 @@ final class RecordChanges {
             MAX_KEYS,
             request.values(),
             (key, state) -> state.changed() <= target && changes.add(change(key, state, request)));
-    Optional<String> next = walk.run(request.text(), request.fromKey(), key -> false);
+    Optional<String> next = walk.run(request.text(), request.fromKey());
     boolean all = request.target() == 0 && next.isEmpty();
     return walk.isDamaged()
         ? Optional.empty()

@@ -95,7 +95,7 @@ final class AppendBundler {
         leader,
         new LedgerMessage.AddAll(adds),
         latest,
-        result -> bundle(() -> onReply(attempts, result)));
+        result -> bundle(() -> onReply(leader, attempts, result)));
   }
 
   /** An append that is past its deadline has already failed. */
@@ -105,13 +105,16 @@ final class AppendBundler {
     }
   }
 
-  private void onReply(List<Attempt> attempts, Result<Message> result) {
+  private void onReply(Peer leader, List<Attempt> attempts, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok
         && ok.value() instanceof LedgerMessage.AddAllReply all
         && all.each().size() == attempts.size()) {
       for (int i = 0; i < attempts.size(); i++) {
         attempts.get(i).done().accept(Result.ok(all.get(i)));
       }
+    } else if (result.denial().isPresent()) {
+      // One denied ledger must not fail the appends to the others.
+      attempts.forEach(attempt -> sendAlone(leader, attempt));
     } else {
       attempts.forEach(attempt -> attempt.done().accept(result));
     }

@@ -2,11 +2,11 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.OpId;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class AppendLane {
   private static final int PARTS = 4;
 
   private final OperationClient client;
-  private final Id ledger;
+  private final LedgerName ledger;
   private final long togetherNanos;
   private final Runnable emptied;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -46,7 +46,7 @@ final class AppendLane {
       OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {}
 
   /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
-  AppendLane(OperationClient client, Id ledger, Duration timeout, Runnable emptied) {
+  AppendLane(OperationClient client, LedgerName ledger, Duration timeout, Runnable emptied) {
     this.client = client;
     this.ledger = ledger;
     this.togetherNanos = timeout.dividedBy(PARTS).toNanos();
@@ -79,7 +79,7 @@ final class AppendLane {
     List<OpId> ops = items.stream().map(Waiting::op).toList();
     List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
     ClientMessage add = new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
-    client.execute(ledger, add, items.get(0).deadline(), result -> onReply(items, result));
+    client.execute(ledger.id(), add, items.get(0).deadline(), result -> onReply(items, result));
   }
 
   /** Takes the next batch, of at least one item. */

@@ -3,9 +3,9 @@ package io.kringle.replication.internal.operations;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.OpId;
-import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class AppendQueue {
   private int size;
 
   /** Items with the same timeout expire in arrival order. */
-  private record Key(Id ledger, Duration timeout) {}
+  private record Key(LedgerName ledger, Duration timeout) {}
 
   AppendQueue(OperationClient client) {
     this.client = client;
@@ -38,7 +38,7 @@ final class AppendQueue {
 
   /** Appends an item after the earlier ones with the same timeout. */
   void add(
-      Id ledger,
+      LedgerName ledger,
       OpId op,
       Bytes payload,
       Duration timeout,

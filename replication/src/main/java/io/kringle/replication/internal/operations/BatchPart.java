@@ -88,6 +88,9 @@ final class BatchPart {
       } else {
         retryIndividually(chunk, false, Optional.empty());
       }
+    } else if (result.denial().isPresent()) {
+      // One denied key denies its chunk, but each key has a result of its own.
+      retryIndividually(chunk, false, Optional.empty());
     } else {
       retryIndividually(chunk, true, Optional.of(leader.id()));
     }

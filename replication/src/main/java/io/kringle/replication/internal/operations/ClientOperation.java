@@ -143,6 +143,8 @@ final class ClientOperation extends Deadline {
               unreachable = Optional.of(leader.id());
             }
             onReply(mine, r);
+          } else if (result.denial().isPresent()) {
+            denied(result.denial().get());
           } else {
             lost(mine, leader);
           }
@@ -159,6 +161,13 @@ final class ClientOperation extends Deadline {
     sent = true;
     if (request instanceof ClientMessage.Mutation mutation && !maybeAppended) {
       request = mutation.bornAt(applied);
+    }
+  }
+
+  /** The token that was denied has not permitted an earlier attempt either. */
+  private void denied(Failure denial) {
+    if (!finished) {
+      finish(Result.failed(denial));
     }
   }
 

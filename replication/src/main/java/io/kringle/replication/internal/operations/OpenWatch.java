@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Watches a key or prefix for a local caller: long-polls the leaders of its arcs, and delivers the
@@ -60,6 +62,9 @@ final class OpenWatch implements Watch {
   /** The memory taken for the replies of polls in flight. */
   private long reservedBytes;
 
+  /** Waits for the result of a client's first poll. */
+  private Optional<Consumer<Result<Watch>>> admission = Optional.empty();
+
   private boolean isCurrent;
   private boolean isDelivering;
   private boolean isClosed;
@@ -91,6 +96,15 @@ final class OpenWatch implements Watch {
     node.world.after(Duration.ZERO, () -> List.copyOf(ranges.values()).forEach(this::poll));
   }
 
+  @Override
+  public void whenAdmitted(Consumer<Result<Watch>> done) {
+    if (node.self().isClient()) {
+      admission = Optional.of(done);
+    } else {
+      done.accept(Result.ok(this));
+    }
+  }
+
   private void poll(WatchRange range) {
     poll(range, 0);
   }
@@ -110,6 +124,12 @@ final class OpenWatch implements Watch {
 
   private void onReply(
       WatchRange range, long sentAt, long reserved, Result<ClientMessage.Reply> result) {
+    Optional<Failure> denial = result.denial();
+    denial.ifPresent(failure -> close());
+    Optional<Consumer<Result<Watch>>> waiting = admission;
+    admission = Optional.empty();
+    waiting.ifPresent(
+        done -> done.accept(denial.isPresent() ? Result.failed(denial.get()) : Result.ok(this)));
     if (isClosed) {
       return;
     }

@@ -4,6 +4,7 @@ import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicationContext;
@@ -42,12 +43,12 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void append(
-      Id ledger,
+      LedgerName ledger,
       Optional<String> once,
       Bytes payload,
       Duration timeout,
       Consumer<Result<Appended>> done) {
-    OpId operation = once.map(key -> OpId.named(ledger, key)).orElseGet(this::nextOperation);
+    OpId operation = once.map(key -> OpId.named(ledger.id(), key)).orElseGet(this::nextOperation);
     if (isItem(payload, done)) {
       queue.add(
           ledger,
@@ -60,10 +61,14 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void appendAt(
-      Id ledger, long sequence, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
+      LedgerName ledger,
+      long sequence,
+      Bytes payload,
+      Duration timeout,
+      Consumer<Result<Appended>> done) {
     if (isItem(payload, done)) {
       client.execute(
-          ledger,
+          ledger.id(),
           new LedgerMessage.Add(ledger, List.of(nextOperation()), List.of(payload), sequence, 0),
           timeout,
           result -> done.accept(result.then(reply -> appended(sequence, onlyOne(reply)))));
@@ -103,9 +108,9 @@ public final class RingLedgers implements Ledgers {
   }
 
   @Override
-  public void read(Id ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
+  public void read(LedgerName ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
     client.call(
-        ledger,
+        ledger.id(),
         new LedgerMessage.ReadLedger(ledger, after),
         timeout,
         LedgerMessage.LedgerPage.class,
@@ -115,14 +120,14 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void retain(
-      Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
+      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
     trim(ledger, 0, retention, timeout, done);
   }
 
   @Override
-  public void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done) {
+  public void describe(LedgerName ledger, Duration timeout, Consumer<Result<Summary>> done) {
     client.call(
-        ledger,
+        ledger.id(),
         new LedgerMessage.DescribeLedger(ledger),
         timeout,
         LedgerMessage.LedgerSummary.class,
@@ -132,13 +137,13 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void trim(
-      Id ledger,
+      LedgerName ledger,
       long before,
       Retention retention,
       Duration timeout,
       Consumer<Result<Retention>> done) {
     client.call(
-        ledger,
+        ledger.id(),
         new LedgerMessage.Retain(nextOperation(), ledger, retention, before),
         timeout,
         LedgerMessage.Retained.class,

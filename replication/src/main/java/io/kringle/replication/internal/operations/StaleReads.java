@@ -99,7 +99,7 @@ final class StaleReads {
           hints.addAll(elsewhere.others());
         }
       }
-      next();
+      result.denial().ifPresentOrElse(denial -> finish(Result.failed(denial)), this::next);
     }
 
     private void next() {

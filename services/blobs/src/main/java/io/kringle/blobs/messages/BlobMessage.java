@@ -65,7 +65,7 @@ public sealed interface BlobMessage extends Message {
    *
    * @param includesUnpublished whether to find a blob whose first put is still running
    */
-  record Lookup(String blob, boolean wantsManifest, boolean includesUnpublished)
+  record Lookup(Peer origin, String blob, boolean wantsManifest, boolean includesUnpublished)
       implements BlobMessage, LeaderRequest<Found> {}
 
   /**
@@ -108,7 +108,7 @@ public sealed interface BlobMessage extends Message {
   }
 
   /** Moves a name by compare-and-set. An empty id stands for a name that does not exist. */
-  record MoveName(String name, Optional<BlobId> expected, Optional<BlobId> target)
+  record MoveName(Peer origin, String name, Optional<BlobId> expected, Optional<BlobId> target)
       implements BlobMessage, LeaderRequest<Outcome> {
     public MoveName {
       CatalogItem.checkName(name);

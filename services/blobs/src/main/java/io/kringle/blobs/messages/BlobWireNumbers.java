@@ -39,27 +39,5 @@ public final class BlobWireNumbers {
         .add(828, BlobMessage.Reliance.class)
         .addCarried(829, CatalogItem.Tombstone.class)
         .addCarried(830, BlobMessage.Publish.class);
-    schema
-        .allowFromClients(
-            BlobMessage.Lookup.class,
-            BlobMessage.ListBlobs.class,
-            BlobMessage.MoveName.class,
-            BlobMessage.Delete.class,
-            BlobMessage.Announce.class,
-            BlobMessage.ListPeers.class,
-            BlobMessage.Download.class,
-            BlobMessage.Inspect.class,
-            BlobMessage.Pending.class,
-            BlobMessage.Outcome.class,
-            BlobMessage.Inspection.class)
-        .allowFromClientsIf(
-            BlobMessage.BeginPut.class, (client, request) -> request.put().origin().equals(client))
-        .allowFromClientsIf(
-            BlobMessage.AwaitCopies.class,
-            (client, request) -> request.put().origin().equals(client))
-        .allowFromClientsIf(
-            BlobMessage.Publish.class, (client, request) -> request.put().origin().equals(client))
-        .allowFromClientsIf(
-            BlobMessage.Report.class, (client, report) -> report.node().equals(client));
   }
 }

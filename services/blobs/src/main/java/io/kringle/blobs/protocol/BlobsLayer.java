@@ -1,7 +1,10 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.common.Async;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
@@ -61,6 +64,11 @@ public final class BlobsLayer implements Layer, RingListener {
 
   public RemoteCopies remote() {
     return remote;
+  }
+
+  /** Succeeds if a grant permits downloading a blob, and fails otherwise. */
+  public Async<Boolean> permitReading(Grant grant, BlobId id) {
+    return new BlobPermissions(grant).require(Role.READ, id, catalog);
   }
 
   /** Deletes a blob, and frees this node's copy without waiting for the periodic report. */

@@ -61,7 +61,7 @@ public final class CatalogClient {
         result -> {
           if (result instanceof Result.Failed<?> failed
               && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
-            // The blob was deleted meanwhile, so this put takes effect after the deletion.
+            // The blob was deleted meanwhile, or a new leader needs to see the manifest.
             begin(first, done);
           } else {
             done.accept(result);
@@ -85,7 +85,7 @@ public final class CatalogClient {
 
   /** Finds a blob by id or name. */
   public Async<Found> lookup(String blob) {
-    return lookup(new BlobMessage.Lookup(blob, false, false));
+    return lookup(new BlobMessage.Lookup(self.get(), blob, false, false));
   }
 
   private Async<Found> lookup(BlobMessage.Lookup lookup) {
@@ -99,7 +99,7 @@ public final class CatalogClient {
 
   /** Fetches a manifest, also that of a running put, and verifies it against the id. */
   public Async<Manifest> manifest(BlobId id) {
-    return lookup(new BlobMessage.Lookup(id.hex(), true, true))
+    return lookup(new BlobMessage.Lookup(self.get(), id.hex(), true, true))
         .then(found -> done -> done.accept(verify(id, found)));
   }
 
@@ -129,8 +129,9 @@ public final class CatalogClient {
     return new BlobPage(blobs, last.filter(id -> listing.hasMore()));
   }
 
-  public Async<Boolean> moveName(BlobMessage.MoveName move) {
-    return request(move).map(BlobMessage.Outcome::isApplied);
+  public Async<Boolean> moveName(String name, Optional<BlobId> expected, Optional<BlobId> target) {
+    return request(new BlobMessage.MoveName(self.get(), name, expected, target))
+        .map(BlobMessage.Outcome::isApplied);
   }
 
   Async<Boolean> delete(String blob) {

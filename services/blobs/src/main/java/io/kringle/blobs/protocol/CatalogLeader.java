@@ -8,8 +8,10 @@ import io.kringle.blobs.messages.BlobMessage.Outcome;
 import io.kringle.blobs.messages.BlobMessage.Pending;
 import io.kringle.blobs.messages.BlobMessage.Publication;
 import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
@@ -17,10 +19,14 @@ import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 
 /** Serves the requests to the blob catalog during one term of its leader. */
 final class CatalogLeader implements ServiceState {
@@ -36,6 +42,19 @@ final class CatalogLeader implements ServiceState {
   private final CopySupervisor supervisor;
   private final ReportHandler reports;
   private final Runnable onResigned;
+  private final World world;
+
+  /**
+   * The restricted clients that have shown a blob's manifest in this term. A put gives a blob a
+   * name, so it must not succeed for a client that knows only the id.
+   */
+  private final Set<Uploader> uploaders = BoundedMap.newSet(CatalogItem.MAX_BLOBS);
+
+  private record Uploader(Id client, BlobId blob) {
+    static Uploader of(Put put) {
+      return new Uploader(put.origin().id(), put.id());
+    }
+  }
 
   /** Loads the catalog; {@code onResigned} runs if it has blobs when the term ends. */
   CatalogLeader(
@@ -46,6 +65,7 @@ final class CatalogLeader implements ServiceState {
       Runnable onResigned) {
     this.context = context;
     this.onResigned = onResigned;
+    world = node.world();
     table = new CatalogTable(context.items());
     supervisor = new CopySupervisor(node, context, table, nodes, promptSelf);
     reports = new ReportHandler(table, supervisor, nodes);
@@ -64,6 +84,9 @@ final class CatalogLeader implements ServiceState {
     if (failure.isEmpty()) {
       supervisor.start();
       supervisor.placement(request.put().id()).putBegan(request.put());
+      if (permissions(request.put().origin()).isRestricted()) {
+        uploaders.add(Uploader.of(request.put()));
+      }
     }
     return result(failure, PENDING);
   }
@@ -99,9 +122,18 @@ final class CatalogLeader implements ServiceState {
         .map(reason -> Failure.of(Failure.Kind.REFUSED, reason));
   }
 
+  private BlobPermissions permissions(Peer origin) {
+    return BlobPermissions.of(world, origin);
+  }
+
+  /** An honest client that has not begun its put in this term begins it again. */
+  private boolean hasBegun(Put put) {
+    return !permissions(put.origin()).isRestricted() || uploaders.contains(Uploader.of(put));
+  }
+
   void awaitCopies(BlobMessage.AwaitCopies request, OpenRequest<Outcome> open) {
     Put put = request.put();
-    if (table.get(put.id()).isEmpty()) {
+    if (table.get(put.id()).isEmpty() || !hasBegun(put)) {
       open.complete(notFound(put.id().hex()));
       return;
     }
@@ -133,7 +165,7 @@ final class CatalogLeader implements ServiceState {
   Result<Publication> publish(BlobMessage.Publish request) {
     Put put = request.put();
     Entry entry = table.entries().get(put.id());
-    if (entry == null) {
+    if (entry == null || !hasBegun(put)) {
       return notFound(put.id().hex());
     }
     if (!supervisor.placement(put.id()).isStored(entry, put.copies())) {
@@ -147,7 +179,7 @@ final class CatalogLeader implements ServiceState {
       return Result.failed(failure.get());
     }
     Entry named = put.name().map(name -> published.withName(name, true)).orElse(published);
-    Found response = found(named, false);
+    Found response = found(permissions(put.origin()).visible(named), false);
     failure =
         put.name().isPresent()
             ? table.moveName(put.name().get(), Optional.of(published), response)
@@ -179,10 +211,15 @@ final class CatalogLeader implements ServiceState {
   }
 
   Result<Found> lookup(BlobMessage.Lookup lookup) {
-    return table
-        .find(lookup.blob())
+    BlobPermissions permissions = permissions(lookup.origin());
+    Optional<Entry> known = table.find(lookup.blob());
+    Optional<Failure> denial = permissions.denial(known);
+    if (denial.isPresent() && BlobId.isValid(lookup.blob())) {
+      return Result.failed(denial.get());
+    }
+    return known
         .filter(entry -> entry.isPublished() || lookup.includesUnpublished())
-        .map(entry -> Result.ok(found(entry, lookup.wantsManifest())))
+        .map(entry -> Result.ok(found(permissions.visible(entry), lookup.wantsManifest())))
         .orElseGet(() -> notFound(lookup.blob()));
   }
 
@@ -214,6 +251,12 @@ final class CatalogLeader implements ServiceState {
 
   Result<Outcome> moveName(BlobMessage.MoveName move) {
     Optional<Entry> target = move.target().flatMap(table::get).filter(Entry::isPublished);
+    // A name grants access to its blob, so the sender must have that access already.
+    Optional<Failure> denial =
+        move.target().flatMap(id -> permissions(move.origin()).denial(target));
+    if (denial.isPresent()) {
+      return Result.failed(denial.get());
+    }
     if (target.isEmpty() && move.target().isPresent()) {
       return notFound(move.target().get().hex());
     }

@@ -10,6 +10,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.ring.Id;
@@ -66,7 +67,12 @@ public final class RemoteCopies {
             BlobMessage.Download.class,
             (delivery, request, responder) -> {
               if (delivery.key().equals(node.ring().self().id())) {
-                onDownload(store, request, responder);
+                ifPermitted(
+                    delivery.origin(),
+                    Role.WRITE,
+                    request.id(),
+                    responder,
+                    () -> onDownload(store, request, responder));
               } else {
                 responder.fail(Failure.Kind.UNAVAILABLE, "the node is not in the ring");
               }
@@ -75,7 +81,22 @@ public final class RemoteCopies {
         .onDeliver(
             BlobMessage.Inspect.class,
             (delivery, request, responder) ->
-                store.find(request.id(), found -> responder.reply(describe(found))));
+                ifPermitted(
+                    delivery.origin(),
+                    Role.READ,
+                    request.id(),
+                    responder,
+                    () -> store.find(request.id(), found -> responder.reply(describe(found)))));
+  }
+
+  private void ifPermitted(Peer origin, Role role, BlobId id, Responder responder, Runnable serve) {
+    if (origin.isClient() && !origin.equals(node.ring().self())) {
+      BlobPermissions.of(node.world(), origin)
+          .require(role, id, catalog)
+          .start(result -> result.<Message>proceed(responder::complete, permitted -> serve.run()));
+    } else {
+      serve.run();
+    }
   }
 
   private void onDownload(LocalStore store, BlobMessage.Download request, Responder responder) {

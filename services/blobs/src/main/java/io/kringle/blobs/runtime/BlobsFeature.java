@@ -2,6 +2,7 @@ package io.kringle.blobs.runtime;
 
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobWireNumbers;
+import io.kringle.blobs.protocol.BlobPermissions;
 import io.kringle.blobs.protocol.BlobsLayer;
 import io.kringle.blobs.runtime.net.SwarmEngine;
 import io.kringle.common.settings.SettingsReader;
@@ -24,6 +25,7 @@ public final class BlobsFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     BlobWireNumbers.register(schema);
+    BlobPermissions.declare(schema);
   }
 
   @Override

@@ -24,6 +24,8 @@ import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.common.Async;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
@@ -59,6 +61,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private static final String MANAGE = "blob_manage";
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeContext context;
   final CallQueue calls;
@@ -234,10 +237,9 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     return info(blob)
         .thenCompose(
             info ->
-                context
-                    .node()
-                    .members()
-                    .list()
+                calls
+                    .<MemberList>ask(
+                        (stack, done) -> stack.listMembers(Role.WRITE, LIST_TIMEOUT, done))
                     .thenCompose(list -> distribute(new BlobId(info.id()), list, filter)));
   }
 
@@ -318,14 +320,21 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     return run(
         MANAGE,
         engine -> {
-          var move = new BlobMessage.MoveName(name, expected.map(BlobId::new), id.map(BlobId::new));
-          return ask(layer -> layer.catalog().moveName(move));
+          CatalogItem.checkName(name);
+          Optional<BlobId> before = expected.map(BlobId::new);
+          Optional<BlobId> after = id.map(BlobId::new);
+          return ask(layer -> layer.catalog().moveName(name, before, after));
         });
   }
 
   @Override
   public CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete) {
     return ask(layer -> layer.tracker().announce(id, isComplete));
+  }
+
+  @Override
+  public CompletionStage<Boolean> permitReading(Grant grant, BlobId id) {
+    return ask(layer -> layer.permitReading(grant, id));
   }
 
   /** Runs a request about a blob, after checking the form of its id or name. */

@@ -53,7 +53,7 @@ class DelayedDuplicatesTest extends BlobRing {
     send(begin);
     run(3);
 
-    assertFails(NOT_FOUND, ask(new BlobMessage.Lookup(blob.hex(), false, true)));
+    assertFails(NOT_FOUND, ask(new BlobMessage.Lookup(put.origin(), blob.hex(), false, true)));
     send(new BlobMessage.Publish(put));
     assertFails(NOT_FOUND, at(sender).info(blob.hex()));
     ring.await(this::areAllDisksEmpty, LIMIT);
@@ -61,7 +61,8 @@ class DelayedDuplicatesTest extends BlobRing {
 
   @Test
   void aNameDoesNotMoveAgainUnderANewLeader() {
-    Message move = new BlobMessage.MoveName("model", Optional.empty(), Optional.of(blob));
+    Message move =
+        new BlobMessage.MoveName(put.origin(), "model", Optional.empty(), Optional.of(blob));
     send(move);
     assertThat(send(new BlobMessage.Publish(put))).isInstanceOf(BlobMessage.Found.class);
     get(at(sender).compareAndSetName("model", Optional.of(blob.hex()), Optional.empty()));

@@ -4,6 +4,7 @@ import io.kringle.KringleClock;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
+import io.kringle.common.access.Role;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -11,6 +12,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.admission.FairShare;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;
 
@@ -24,13 +26,18 @@ public final class CallsFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     schema
-        .addClientRequest(250, CallMessage.ServiceRequest.class)
+        .addCarried(250, CallMessage.ServiceRequest.class)
         .addCarried(251, ServiceResponse.class)
         .addCarried(257, CallMessage.ServiceRefused.class)
         .addCarried(258, CallMessage.Misdirected.class)
         .addCarried(259, CallMessage.ServiceStopping.class)
-        .addClientRequest(248, CallMessage.CancelRequest.class)
-        .addCarried(249, CallMessage.Expired.class);
+        .addCarried(248, CallMessage.CancelRequest.class)
+        .addCarried(249, CallMessage.Expired.class)
+        .allowFromClients(
+            CallMessage.ServiceRequest.class,
+            request -> Requirement.name(request.service(), Role.PUBLISH))
+        // It finds only the calls of its own sender.
+        .allowFromAllClients(CallMessage.CancelRequest.class);
     CallWireNumbers.register(schema);
   }
 

@@ -76,6 +76,11 @@ public sealed interface LeaseItem extends Message {
           .map(client -> new VerifiedClient(client.id(), profile, credential));
     }
 
+    /** Returns whether a member, or else this client, may renew and withdraw the lease. */
+    public boolean isOpenTo(Optional<Id> client) {
+      return client.isEmpty() || client.get().equals(node().id());
+    }
+
     public boolean isHeld() {
       return resource.isPresent();
     }

@@ -98,8 +98,13 @@ public sealed interface LeaseMessage extends Message {
   /** Tells a waiter that its lease is granted. Sent directly and once; renewals repeat it. */
   record Granted(long id, long token, String resource) implements LeaseMessage {}
 
-  /** Renews leases in all listed shards that share the addressed shard's arc. */
-  record Renew(List<ShardTokens> shards) implements LeaseMessage, LeaderRequest<Renewed> {
+  /**
+   * Renews leases in all listed shards that share the addressed shard's arc.
+   *
+   * @param client the sender if it is a client, which renews only the leases that it has acquired
+   */
+  record Renew(Optional<Id> client, List<ShardTokens> shards)
+      implements LeaseMessage, LeaderRequest<Renewed> {
 
     public Renew {
       shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
@@ -137,9 +142,10 @@ public sealed interface LeaseMessage extends Message {
   /**
    * Removes the leases and waiters of these {@link Acquire} requests.
    *
+   * @param client the sender if it is a client, which withdraws only its own requests
    * @param isInDoubt whether one of the requests is unanswered, and so may still arrive
    */
-  record Withdraw(List<Long> ids, boolean isInDoubt)
+  record Withdraw(Optional<Id> client, List<Long> ids, boolean isInDoubt)
       implements LeaseMessage, LeaderRequest<Applied> {
 
     /** Bounds the size of the resulting change. */

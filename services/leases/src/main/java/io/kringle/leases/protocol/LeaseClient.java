@@ -10,6 +10,8 @@ import io.kringle.leases.protocol.LocalLease.State;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,7 +142,7 @@ public final class LeaseClient {
   private void onResult(LocalLease lease, Result<AcquireResponse> result, long sentAt) {
     if (lease.state != State.WAITING) {
       // The leader remembers only so many withdrawals that have overtaken their requests.
-      withdraw(lease.shard, new Withdraw(List.of(lease.id), false));
+      withdraw(lease.shard, new Withdraw(asClient(), List.of(lease.id), false));
       return;
     }
     lease.isInDoubt = false;
@@ -248,8 +250,14 @@ public final class LeaseClient {
     }
   }
 
-  private static Withdraw withdrawal(List<LocalLease> ended) {
+  /** Returns this node's id if it is a client. A member may have acquired under an earlier id. */
+  Optional<Id> asClient() {
+    return Optional.of(node.ring().self()).filter(Peer::isClient).map(Peer::id);
+  }
+
+  private Withdraw withdrawal(List<LocalLease> ended) {
     return new Withdraw(
+        asClient(),
         ended.stream().map(lease -> lease.id).toList(),
         ended.stream().anyMatch(lease -> lease.isInDoubt));
   }

@@ -163,7 +163,7 @@ final class LeaseRenewer {
     requests++;
     shards.call(
         LeaseShards.IDS.get(addressed),
-        new LeaseMessage.Renew(parts),
+        new LeaseMessage.Renew(client.asClient(), parts),
         TIMEOUT,
         result -> {
           if (result instanceof Result.Ok<LeaseMessage.Renewed> ok) {

@@ -101,15 +101,16 @@ final class LeaseServer {
             .toList();
     Callbacks.<ShardTokens, Optional<ShardRenewal>>gather(
         here,
-        this::renew,
+        (leases, done) -> renew(renew.client(), leases, done),
         results ->
             open.respondNow(
                 new LeaseMessage.Renewed(
                     term.arc(), results.stream().flatMap(Optional::stream).toList())));
   }
 
-  private void renew(ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
-    if (!service.with(idOf(leases), leader -> leader.renew(leases, done))) {
+  private void renew(
+      Optional<Id> client, ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
+    if (!service.with(idOf(leases), leader -> leader.renew(client, leases, done))) {
       done.accept(Optional.empty());
     }
   }

@@ -27,6 +27,7 @@ import io.kringle.leases.messages.LeaseMessage.Withdraw;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.time.Duration;
@@ -88,6 +89,9 @@ final class ShardLeader implements ServiceState {
       return Result.failed(
           Failure.Kind.NOT_HELD, "the request for the lease was withdrawn or revoked");
     }
+    if (known.filter(lease -> !lease.request().name().equals(request.name())).isPresent()) {
+      return Result.failed(Failure.Kind.INVALID, "the id of the request belongs to another lease");
+    }
     if (known.isPresent()) {
       return commit(confirm(known.get()), false);
     }
@@ -144,13 +148,13 @@ final class ShardLeader implements ServiceState {
   }
 
   /** Renews leases, and reports the result once it is committed; empty if nothing is confirmed. */
-  void renew(ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
+  void renew(Optional<Id> client, ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
     List<Long> lost = new ArrayList<>();
     List<Granted> notices = new ArrayList<>();
     Long now = context.now();
-    leases.held().forEach(token -> renew(token, now, lost));
+    leases.held().forEach(token -> renew(client, token, now, lost));
     for (long token : leases.waiting()) {
-      renew(token, now, lost)
+      renew(client, token, now, lost)
           .filter(StoredLease::isHeld)
           .map(ShardLeader::notice)
           .ifPresent(notices::add);
@@ -166,8 +170,9 @@ final class ShardLeader implements ServiceState {
     table.whenCommitted(() -> done.accept(result));
   }
 
-  private Optional<StoredLease> renew(long token, Long now, List<Long> lost) {
-    Optional<StoredLease> lease = table.lease(token).filter(table::isRenewable);
+  private Optional<StoredLease> renew(Optional<Id> client, long token, Long now, List<Long> lost) {
+    Optional<StoredLease> lease =
+        table.lease(token).filter(table::isRenewable).filter(found -> found.isOpenTo(client));
     lease.ifPresentOrElse(found -> expiry.renew(found, now), () -> lost.add(token));
     return lease;
   }
@@ -177,7 +182,14 @@ final class ShardLeader implements ServiceState {
   }
 
   Result<Applied> withdraw(Withdraw request) {
-    request.ids().forEach(id -> table.leaseWithId(id).ifPresent(this::remove));
+    request
+        .ids()
+        .forEach(
+            id ->
+                table
+                    .leaseWithId(id)
+                    .filter(lease -> lease.isOpenTo(request.client()))
+                    .ifPresent(this::remove));
     if (request.isInDoubt()) {
       table.put(table.withdrawn().plus(request.ids()));
     }

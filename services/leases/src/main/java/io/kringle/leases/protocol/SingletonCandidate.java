@@ -49,7 +49,7 @@ public final class SingletonCandidate {
     /** Returns whether the node may start another instance. */
     boolean isReady();
 
-    /** Reports that a limit keeps the node out of the line. The candidate tries again. */
+    /** Reports that the node cannot join the line. Unless it was denied, the candidate retries. */
     void rejected(Failure failure);
   }
 
@@ -89,6 +89,7 @@ public final class SingletonCandidate {
       }
     } else if (result instanceof Result.Failed<Optional<LocalLease>> failed) {
       waiting = waiting.filter(lease -> lease.state == LocalLease.State.WAITING);
+      isStopped |= failed.failure().kind() == Failure.Kind.PERMISSION_DENIED;
       if (failed.failure().kind() != Failure.Kind.CLOSED) {
         host.rejected(failed.failure());
         world.after(MIN_BACKOFF, this::changed);

@@ -3,6 +3,7 @@ package io.kringle.leases.runtime;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseWireNumbers;
+import io.kringle.leases.protocol.LeasePermissions;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -24,6 +25,7 @@ public final class LeasesFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     LeaseWireNumbers.register(schema);
+    LeasePermissions.declare(schema);
   }
 
   @Override

@@ -28,6 +28,9 @@ public sealed interface ChannelMessage extends Links.SecureMessage {
   /** Asks for a channel. The receiver responds with {@link Opened}, or {@link Reset} if full. */
   record Open(long channel) implements ChannelMessage {}
 
+  /** Tells a client that it may not open a channel. */
+  record Denied(long channel, String reason) implements ChannelMessage {}
+
   /** Accepts a channel. */
   record Opened(long channel, long token) implements ChannelMessage {}
 

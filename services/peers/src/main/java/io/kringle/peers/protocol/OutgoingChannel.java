@@ -203,6 +203,8 @@ public final class OutgoingChannel {
         token = opened.token();
         opening = null;
         opener.accept(Result.ok(this));
+      } else if (message instanceof ChannelMessage.Denied denied) {
+        fail(Kind.PERMISSION_DENIED, denied.reason());
       } else {
         fail(Kind.OVERLOADED, "node " + peer.brief() + " accepts no more channels");
       }

@@ -1,5 +1,6 @@
 package io.kringle.peers.runtime;
 
+import io.kringle.common.access.Role;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -10,6 +11,7 @@ import io.kringle.peers.PeersConfig;
 import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
 import io.kringle.peers.protocol.PeersLayer;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;
 
@@ -33,9 +35,23 @@ public final class PeersFeature implements Feature {
         .add(896, ChannelMessage.Close.class)
         .add(897, ChannelMessage.Reset.class)
         .add(898, Introduction.class)
-        .allowFromClients(ChannelMessage.class.getPermittedSubclasses())
+        .add(899, ChannelMessage.Denied.class)
+        .allowFromClients(ChannelMessage.Open.class, open -> Requirement.ring(Role.PUBLISH))
+        .onDenial(
+            ChannelMessage.Open.class,
+            (open, reason) -> new ChannelMessage.Denied(open.channel(), reason))
+        // These belong to a channel that its sender was permitted to open.
+        .allowFromAllClients(
+            ChannelMessage.Opened.class,
+            ChannelMessage.Denied.class,
+            ChannelMessage.Data.class,
+            ChannelMessage.Handled.class,
+            ChannelMessage.Poll.class,
+            ChannelMessage.Progress.class,
+            ChannelMessage.Close.class,
+            ChannelMessage.Reset.class)
         // The addresses are hints for reaching the sender only, and a handshake verifies them.
-        .allowFromClientsIf(Introduction.class, (client, introduction) -> true);
+        .allowFromClients(Introduction.class, introduction -> Requirement.NONE);
   }
 
   @Override

@@ -76,23 +76,26 @@ public sealed interface SagaMessage extends Message {
   record ResolveSaga(Ticket ticket, boolean skips) implements SagaMessage, LeaderRequest<SagaAck> {}
 
   /** Requests one saga. */
-  record FindSaga(String id) implements SagaMessage, LeaderRequest<SagaPage> {
+  record FindSaga(String name, String id) implements SagaMessage, LeaderRequest<SagaPage> {
     public FindSaga {
+      SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
     }
   }
 
   /** Requests one saga as soon as it is not active. */
-  record AwaitSaga(String id) implements SagaMessage, LeaderRequest<SagaPage> {
+  record AwaitSaga(String name, String id) implements SagaMessage, LeaderRequest<SagaPage> {
     public AwaitSaga {
+      SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
     }
   }
 
   /** Requests a page of sagas without their payloads. */
-  record ListSagas(List<SagaState> states, String after, int limit)
+  record ListSagas(String name, List<SagaState> states, String after, int limit)
       implements SagaMessage, LeaderRequest<SagaPage> {
     public ListSagas {
+      SagaLimits.checkName("name", name);
       Ranges.length("the cursor", after, KringleSagas.MAX_NAME_BYTES);
       states = Ranges.atMost("the number of states", SagaState.values().length, states);
       Ranges.within("the page size", limit, 1, KringleSaga.MAX_PAGE_SIZE);

@@ -19,4 +19,10 @@ public final class SagaQueues {
   public static String compensation(String saga, String step) {
     return "compensation/" + step + "/" + saga;
   }
+
+  /** Returns the saga to which a queue belongs; the empty text if the name is of no known form. */
+  public static String sagaOf(String queue) {
+    String[] parts = queue.split("/", queue.startsWith("plan/") ? 2 : 3);
+    return parts.length == 3 || queue.startsWith("plan/") ? parts[parts.length - 1] : "";
+  }
 }

@@ -14,17 +14,17 @@ public final class SagaWireNumbers {
         .add(703, PlannedStep.Attempts.class)
         .addCarried(704, SagaMessage.SagaPayload.class)
         .addCarried(705, SagaMessage.Ticket.class)
-        .addClientRequest(706, SagaMessage.StartSaga.class)
-        .addClientRequest(707, SagaMessage.SupplyPlan.class)
-        .addClientRequest(708, SagaMessage.BeginAction.class)
-        .addClientRequest(709, SagaMessage.ActionSucceeded.class)
-        .addClientRequest(710, SagaMessage.ActionFailed.class)
-        .addClientRequest(711, SagaMessage.ResolveSaga.class)
-        .addClientRequest(712, SagaMessage.FindSaga.class)
-        .addClientRequest(713, SagaMessage.ListSagas.class)
+        .addCarried(706, SagaMessage.StartSaga.class)
+        .addCarried(707, SagaMessage.SupplyPlan.class)
+        .addCarried(708, SagaMessage.BeginAction.class)
+        .addCarried(709, SagaMessage.ActionSucceeded.class)
+        .addCarried(710, SagaMessage.ActionFailed.class)
+        .addCarried(711, SagaMessage.ResolveSaga.class)
+        .addCarried(712, SagaMessage.FindSaga.class)
+        .addCarried(713, SagaMessage.ListSagas.class)
         .addCarried(714, SagaMessage.SagaPage.class)
         .add(715, SagaMessage.SagaView.class)
         .addCarried(716, SagaMessage.SagaAck.class)
-        .addClientRequest(717, SagaMessage.AwaitSaga.class);
+        .addCarried(717, SagaMessage.AwaitSaga.class);
   }
 }

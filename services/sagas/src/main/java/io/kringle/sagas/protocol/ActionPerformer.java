@@ -1,5 +1,6 @@
 package io.kringle.sagas.protocol;
 
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceHost;
@@ -72,6 +73,11 @@ final class ActionPerformer implements TaskPerformer {
     } catch (MalformedMessageException unreadable) {
       return Optional.empty();
     }
+  }
+
+  @Override
+  public void denied(Failure denial) {
+    handler.ifPresent(each -> each.denied(denial));
   }
 
   @Override

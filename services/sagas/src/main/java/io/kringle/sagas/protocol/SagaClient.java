@@ -75,7 +75,7 @@ public final class SagaClient {
       String name, String id, T none, Consumer<Result<T>> done, Consumer<SagaView> next) {
     request(
         name,
-        new SagaMessage.FindSaga(id),
+        new SagaMessage.FindSaga(name, id),
         result ->
             result.proceed(
                 done,
@@ -137,7 +137,7 @@ public final class SagaClient {
             .formatted(name, id, DurationText.of(timeout));
     client.await(
         collection(name),
-        new SagaMessage.AwaitSaga(id),
+        new SagaMessage.AwaitSaga(name, id),
         timeout,
         late,
         result -> done.accept(result.then(page -> outcome(name, id, page))));
@@ -150,9 +150,11 @@ public final class SagaClient {
         : Result.ok(status(page.sagas().get(0), page.sagas().get(0).saga().progress().error()));
   }
 
-  public void list(
-      String name, SagaMessage.ListSagas request, Consumer<Result<List<SagaStatus>>> done) {
-    request(name, request, result -> result.proceed(done, page -> explainAll(page.sagas(), done)));
+  public void list(SagaMessage.ListSagas request, Consumer<Result<List<SagaStatus>>> done) {
+    request(
+        request.name(),
+        request,
+        result -> result.proceed(done, page -> explainAll(page.sagas(), done)));
   }
 
   private void explainAll(List<SagaView> page, Consumer<Result<List<SagaStatus>>> done) {

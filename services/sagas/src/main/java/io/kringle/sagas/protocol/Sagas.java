@@ -4,6 +4,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleSagas;
 import io.kringle.Registration;
 import io.kringle.SagaState;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -148,6 +149,11 @@ public final class Sagas implements Layer {
         .gauge("sagas.stuck", stuck)
         .counter("sagas.completed", finished.getOrDefault(SagaState.COMPLETED, 0L))
         .counter("sagas.compensated", finished.getOrDefault(SagaState.COMPENSATED, 0L));
+  }
+
+  @Override
+  public Role resourceRole() {
+    return Role.READ;
   }
 
   @Override

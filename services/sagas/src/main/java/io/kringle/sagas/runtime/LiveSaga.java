@@ -131,8 +131,8 @@ record LiveSaga<T>(
             SagaLimits.checkName("id", after);
           }
           SagaMessage.ListSagas request =
-              new SagaMessage.ListSagas(states.stream().sorted().toList(), after, limit);
-          return ask(MANAGE, (client, done) -> client.list(name, request, done));
+              new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
+          return ask(MANAGE, (client, done) -> client.list(request, done));
         });
   }
 

@@ -6,6 +6,7 @@ import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.MemberList;
 import io.kringle.SagaDefinition;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.protocol.Sagas;
@@ -51,7 +52,10 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas {
 
   @Override
   public KringleFuture<List<String>> names() {
-    return context.node().members().list(LIST_TIMEOUT).thenApply(LiveSagas::names);
+    return context
+        .calls()
+        .<MemberList>ask((stack, done) -> stack.listMembers(Role.READ, LIST_TIMEOUT, done))
+        .thenApply(LiveSagas::names);
   }
 
   private static List<String> names(MemberList ring) {

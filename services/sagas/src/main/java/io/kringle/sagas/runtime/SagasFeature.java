@@ -9,6 +9,7 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaWireNumbers;
+import io.kringle.sagas.protocol.SagaPermissions;
 import io.kringle.sagas.protocol.Sagas;
 import io.kringle.tasks.TasksConfig;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class SagasFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     SagaWireNumbers.register(schema);
+    SagaPermissions.declare(schema);
   }
 
   @Override

@@ -27,10 +27,18 @@ public sealed interface QueueMessage extends Message {
   }
 
   /** Asks the first partition for the layout of the queue. */
-  record GetLayout() implements QueueMessage, LeaderRequest<QueueItem.Layout> {}
+  record GetLayout(String queue) implements QueueMessage, LeaderRequest<QueueItem.Layout>, OfQueue {
+    public GetLayout {
+      Names.check(queue);
+    }
+  }
 
   /** Requests the {@link JobStatus} of a partition, and waits a while for the job to end. */
-  record GetJob() implements QueueMessage, LeaderRequest<JobStatus> {}
+  record GetJob(String queue) implements QueueMessage, LeaderRequest<JobStatus>, OfQueue {
+    public GetJob {
+      Names.check(queue);
+    }
+  }
 
   /**
    * Starts a bulk job. Answered by {@link JobStatus}, which shows whether it has started.
@@ -38,9 +46,10 @@ public sealed interface QueueMessage extends Message {
    * @param after the number of the latest job; the request is ignored if there is a later one
    * @param id by which the caller recognizes its job
    */
-  record StartJob(long after, long id, BulkAction action)
-      implements QueueMessage, LeaderRequest<JobStatus> {
+  record StartJob(String queue, long after, long id, BulkAction action)
+      implements QueueMessage, LeaderRequest<JobStatus>, OfQueue {
     public StartJob {
+      Names.check(queue);
       Ranges.number("after", after);
     }
   }
@@ -68,7 +77,11 @@ public sealed interface QueueMessage extends Message {
   }
 
   /** Requests the {@link TaskCounts} of a partition. */
-  record CountTasks() implements QueueMessage, LeaderRequest<TaskCounts> {}
+  record CountTasks(String queue) implements QueueMessage, LeaderRequest<TaskCounts>, OfQueue {
+    public CountTasks {
+      Names.check(queue);
+    }
+  }
 
   /**
    * The statistics of a partition.

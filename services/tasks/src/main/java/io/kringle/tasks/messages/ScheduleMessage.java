@@ -27,15 +27,19 @@ public sealed interface ScheduleMessage extends Message {
   }
 
   /** Requests the schedule with this name. */
-  record FindSchedule(String name) implements ScheduleMessage, LeaderRequest<SchedulePage> {
+  record FindSchedule(String queue, String name)
+      implements ScheduleMessage, LeaderRequest<SchedulePage>, OfQueue {
     public FindSchedule {
+      Names.check(queue);
       Names.check(name);
     }
   }
 
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
-  record ListSchedules(String after) implements ScheduleMessage, LeaderRequest<SchedulePage> {
+  record ListSchedules(String queue, String after)
+      implements ScheduleMessage, LeaderRequest<SchedulePage>, OfQueue {
     public ListSchedules {
+      Names.check(queue);
       Ranges.length("the cursor", after, Names.MAX_BYTES);
     }
   }
@@ -48,9 +52,10 @@ public sealed interface ScheduleMessage extends Message {
   }
 
   /** Removes, pauses or resumes a schedule. */
-  record UpdateSchedule(String name, boolean ends, boolean isPaused)
-      implements ScheduleMessage, LeaderRequest<Ack> {
+  record UpdateSchedule(String queue, String name, boolean ends, boolean isPaused)
+      implements ScheduleMessage, LeaderRequest<Ack>, OfQueue {
     public UpdateSchedule {
+      Names.check(queue);
       Names.check(name);
     }
   }

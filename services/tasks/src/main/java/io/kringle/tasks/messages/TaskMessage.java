@@ -109,15 +109,19 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests the state of one task. The page is empty if the partition does not know it. */
-  record FindTask(String id) implements TaskMessage, LeaderRequest<TaskPage> {
+  record FindTask(String queue, String id)
+      implements TaskMessage, LeaderRequest<TaskPage>, OfQueue {
     public FindTask {
+      Names.check(queue);
       TaskFields.id(id);
     }
   }
 
   /** Cancels a task, or retries a dead one. */
-  record CancelOrRetry(String id, boolean retries) implements TaskMessage, LeaderRequest<Ack> {
+  record CancelOrRetry(String queue, String id, boolean retries)
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public CancelOrRetry {
+      Names.check(queue);
       TaskFields.id(id);
     }
   }
@@ -126,16 +130,18 @@ public sealed interface TaskMessage extends Message {
   record Ack(boolean isApplied) implements TaskMessage {}
 
   /** Removes a dead task. */
-  record RemoveDead(String id) implements TaskMessage, LeaderRequest<Ack> {
+  record RemoveDead(String queue, String id) implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public RemoveDead {
+      Names.check(queue);
       TaskFields.id(id);
     }
   }
 
   /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
-  record ListTasks(TaskFilter kind, String after, int max)
-      implements TaskMessage, LeaderRequest<TaskPage> {
+  record ListTasks(String queue, TaskFilter kind, String after, int max)
+      implements TaskMessage, LeaderRequest<TaskPage>, OfQueue {
     public ListTasks {
+      Names.check(queue);
       TaskFields.id(after);
       Ranges.within("max", max, 0, MAX_TASKS);
     }

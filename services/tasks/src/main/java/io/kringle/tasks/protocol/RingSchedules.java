@@ -84,7 +84,7 @@ public record RingSchedules(PartitionClient requests, String queue) {
 
   public void find(String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
     send(
-        new ScheduleMessage.FindSchedule(name),
+        new ScheduleMessage.FindSchedule(queue, name),
         page -> page.schedules().stream().findFirst().map(RingSchedules::status),
         done);
   }
@@ -97,7 +97,7 @@ public record RingSchedules(PartitionClient requests, String queue) {
   private void list(List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
     send(
-        new ScheduleMessage.ListSchedules(after),
+        new ScheduleMessage.ListSchedules(queue, after),
         page -> page.schedules().stream().map(RingSchedules::status).toList(),
         result -> {
           if (result instanceof Result.Ok<List<ScheduleStatus>> ok && !ok.value().isEmpty()) {
@@ -111,11 +111,17 @@ public record RingSchedules(PartitionClient requests, String queue) {
 
   /** Pauses or resumes a schedule; false if it does not exist. */
   public void pause(String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    send(new ScheduleMessage.UpdateSchedule(name, false, pauses), TaskMessage.Ack::isApplied, done);
+    send(
+        new ScheduleMessage.UpdateSchedule(queue, name, false, pauses),
+        TaskMessage.Ack::isApplied,
+        done);
   }
 
   /** Removes a schedule; false if it does not exist. */
   public void remove(String name, Consumer<Result<Boolean>> done) {
-    send(new ScheduleMessage.UpdateSchedule(name, true, false), TaskMessage.Ack::isApplied, done);
+    send(
+        new ScheduleMessage.UpdateSchedule(queue, name, true, false),
+        TaskMessage.Ack::isApplied,
+        done);
   }
 }

@@ -40,7 +40,8 @@ record TaskLister(
           }
           list(partition + 1, partitions, "", listed);
         };
-    TaskMessage.ListTasks request = new TaskMessage.ListTasks(kind, after, max - listed.size());
+    TaskMessage.ListTasks request =
+        new TaskMessage.ListTasks(queue, kind, after, max - listed.size());
     requests.request(queue, partition, request, result -> result.proceed(done, next));
   }
 

@@ -201,7 +201,7 @@ public final class Tasks implements Layer {
     ask(
         queue,
         id,
-        TaskMessage.FindTask::new,
+        task -> new TaskMessage.FindTask(queue, task),
         page -> page.tasks().stream().findFirst().map(task -> TaskLister.status(id, task)),
         Optional.empty(),
         done);
@@ -224,17 +224,29 @@ public final class Tasks implements Layer {
 
   /** Cancels an open task and notifies its worker; true also if it was cancelled already. */
   public void cancel(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(queue, id, task -> new TaskMessage.CancelOrRetry(task, false), Ack::isApplied, false, done);
+    ask(
+        queue,
+        id,
+        task -> new TaskMessage.CancelOrRetry(queue, task, false),
+        Ack::isApplied,
+        false,
+        done);
   }
 
   /** Enqueues a dead task again with fresh attempts; true also if the task is still open. */
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(queue, id, task -> new TaskMessage.CancelOrRetry(task, true), Ack::isApplied, false, done);
+    ask(
+        queue,
+        id,
+        task -> new TaskMessage.CancelOrRetry(queue, task, true),
+        Ack::isApplied,
+        false,
+        done);
   }
 
   /** Removes a dead task; false if there is no dead task with this id. */
   public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(queue, id, TaskMessage.RemoveDead::new, Ack::isApplied, false, done);
+    ask(queue, id, task -> new TaskMessage.RemoveDead(queue, task), Ack::isApplied, false, done);
   }
 
   /**
@@ -270,7 +282,7 @@ public final class Tasks implements Layer {
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
     requests.requestAll(
         queue,
-        new QueueMessage.CountTasks(),
+        new QueueMessage.CountTasks(queue),
         result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
   }
 

@@ -6,6 +6,7 @@ import io.kringle.KringleTasks;
 import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -50,7 +51,10 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks {
 
   @Override
   public KringleFuture<List<QueueStatus>> queues() {
-    return context.node().members().list(LIST_TIMEOUT).thenCompose(this::statuses);
+    return context
+        .calls()
+        .<MemberList>ask((stack, done) -> stack.listMembers(Role.MONITOR, LIST_TIMEOUT, done))
+        .thenCompose(this::statuses);
   }
 
   private CompletionStage<List<QueueStatus>> statuses(MemberList ring) {

@@ -8,6 +8,7 @@ import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.RetryAfterException;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.NodeContext;
@@ -187,6 +188,12 @@ final class LiveWorker implements Registration {
       } else if (outcome instanceof TaskPerformer.Outcome.Failed) {
         calls.timers().record("task_run", Optional.of(KringleException.Kind.SERVICE_ERROR), nanos);
       }
+    }
+
+    @Override
+    public void denied(Failure denial) {
+      LOG.error("the worker of queue '{}' has stopped: {}", queue, denial.message());
+      close();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
+import io.kringle.tasks.protocol.TaskPermissions;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 
@@ -22,6 +23,7 @@ public final class TasksFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     TaskWireNumbers.register(schema);
+    TaskPermissions.declare(schema);
   }
 
   @Override

@@ -30,6 +30,6 @@ final class TasksContractTest extends ServiceContract<EnqueueResponse> {
   @Override
   protected LeaderRequest<?> cleanup(Peer sender, EnqueueResponse response) {
     return new TaskMessage.CancelOrRetry(
-        ((TaskMessage.Enqueued) response).tasks().get(0).id(), false);
+        "mail", ((TaskMessage.Enqueued) response).tasks().get(0).id(), false);
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.testing.example;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -17,6 +18,7 @@ import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Message;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -106,7 +108,10 @@ public final class TallyFeature implements Feature {
   public void messages(Schema schema) {
     schema.addCarried(910, Count.class).addCarried(911, Add.class).addCarried(912, Read.class);
     schema.addCarried(913, AwaitCount.class).addCarried(914, Clear.class);
-    schema.allowFromClients(Add.class, Read.class, AwaitCount.class, Clear.class);
+    schema.allowFromClients(Add.class, add -> Requirement.ring(Role.WRITE));
+    schema.allowFromClients(Clear.class, clear -> Requirement.ring(Role.WRITE));
+    schema.allowFromClients(Read.class, read -> Requirement.ring(Role.READ));
+    schema.allowFromClients(AwaitCount.class, await -> Requirement.ring(Role.READ));
   }
 
   @Override

@@ -167,8 +167,7 @@ public final class SagasRun {
 
   private void listStuck(SagaClient client, String after, Consumer<SagaStatus> each) {
     client.list(
-        NAME,
-        new SagaMessage.ListSagas(List.of(SagaState.STUCK), after, KringleSaga.MAX_PAGE_SIZE),
+        new SagaMessage.ListSagas(NAME, List.of(SagaState.STUCK), after, KringleSaga.MAX_PAGE_SIZE),
         ifOk(
             page -> {
               page.forEach(each);

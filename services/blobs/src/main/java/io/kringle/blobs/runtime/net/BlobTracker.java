@@ -1,8 +1,10 @@
 package io.kringle.blobs.runtime.net;
 
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Peer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lets a {@link BlobEngine} find other nodes that have or want a blob. Thread-safe. */
@@ -17,6 +19,11 @@ public interface BlobTracker {
    *     sources that the catalog has named are added, so an idle holder need not announce itself
    */
   CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete);
+
+  /** Completes normally if a grant permits downloading a blob, and fails otherwise. */
+  default CompletionStage<Boolean> permitReading(Grant grant, BlobId id) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("serves no clients"));
+  }
 
   /** Tells the catalog now that a copy on this node is gone or damaged. Does not block. */
   default void reportCopies() {}

@@ -5,11 +5,14 @@ import io.kringle.blobs.protocol.swarm.PeerConnection;
 import io.kringle.blobs.protocol.swarm.PeerSession;
 import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.blobs.runtime.disk.BlobFile;
+import io.kringle.common.access.Grant;
+import io.kringle.transport.tcp.SideConnections;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects a session of the piece exchange to a Netty channel. An invalid frame closes the channel,
- * and so does a peer that leaves 1 MiB of messages unread. The session detects a silent peer.
+ * and so does a peer that leaves 1 MiB of messages unread. The session detects a silent peer. A
+ * client gets no piece until it is known to be permitted to read the blob.
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -30,6 +34,11 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   private final PieceTraffic traffic;
   private final SwarmLoop swarm;
   private final Function<PeerConnection, PeerSession> start;
+
+  /** The pieces that a client has requested, while its permission is being checked. */
+  private final List<Integer> withheld = new ArrayList<>();
+
+  private boolean mayRead;
   private @Nullable Channel channel;
   private @Nullable PeerSession session;
 
@@ -44,12 +53,14 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   SwarmChannel(SwarmLoop swarm, Function<PeerConnection, PeerSession> start) {
     this.traffic = swarm.traffic;
     this.swarm = swarm;
+
     this.start = start;
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     channel = ctx.channel();
+    mayRead = SideConnections.grant(channel).equals(Grant.OPEN);
     traffic.counters.connections.increment();
     session = start.apply(this);
   }
@@ -97,7 +108,26 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
 
   @Override
   public void sendPiece(BlobId blob, int piece) {
-    greeted(sender).send(piece);
+    if (mayRead) {
+      greeted(sender).send(piece);
+      return;
+    }
+    withheld.add(piece);
+    if (withheld.size() == 1) {
+      swarm
+          .permitReading(SideConnections.grant(channel()), blob)
+          .whenCompleteAsync((permitted, failure) -> checked(failure), traffic::onLoop);
+    }
+  }
+
+  private void checked(@Nullable Throwable failure) {
+    if (failure == null) {
+      mayRead = true;
+      withheld.forEach(greeted(sender)::send);
+    } else {
+      LOG.debug("not sending pieces to {}: {}", channel().remoteAddress(), failure.getMessage());
+      channel().close();
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.kringle.blobs.protocol.swarm.Swarms;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.common.BackOff;
 import io.kringle.common.Timer;
+import io.kringle.common.access.Grant;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -201,6 +202,11 @@ final class SwarmLoop implements SwarmHost {
 
   ChannelHandler accept(Peer from) {
     return new SwarmChannel(this, connection -> swarms.accept(from, connection));
+  }
+
+  /** Completes normally if a grant permits downloading a blob. */
+  CompletionStage<Boolean> permitReading(Grant grant, BlobId blob) {
+    return tracker.permitReading(grant, blob);
   }
 
   /** Opens a copy in the swarm, if there is one, because a peer asks for it. */

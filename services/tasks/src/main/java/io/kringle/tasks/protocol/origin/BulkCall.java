@@ -52,14 +52,18 @@ public final class BulkCall {
   }
 
   private void poll() {
-    requests.request(queue, partition, new QueueMessage.GetJob(), this::onResponse);
+    requests.request(queue, partition, new QueueMessage.GetJob(queue), this::onResponse);
   }
 
   private void onResponse(Result<QueueMessage.JobStatus> result) {
     if (result instanceof Result.Ok<QueueMessage.JobStatus> ok) {
       proceed(ok.value());
     } else if (result instanceof Result.Failed<QueueMessage.JobStatus> failed) {
-      fail(failed.failure().message());
+      if (failed.failure().kind() == Failure.Kind.PERMISSION_DENIED) {
+        done.accept(Result.failed(failed.failure()));
+      } else {
+        fail(failed.failure().message());
+      }
     }
   }
 
@@ -79,7 +83,7 @@ public final class BulkCall {
       fail(status.stalled().orElseThrow());
     } else {
       mayHaveEffect = true;
-      QueueMessage.StartJob start = new QueueMessage.StartJob(job.number(), id, action);
+      QueueMessage.StartJob start = new QueueMessage.StartJob(queue, job.number(), id, action);
       requests.request(queue, partition, start, this::onResponse);
     }
   }

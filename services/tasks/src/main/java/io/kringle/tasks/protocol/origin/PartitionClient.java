@@ -28,7 +28,7 @@ public record PartitionClient(World world, ServiceClient client) {
   }
 
   public void layout(String queue, Consumer<Result<QueueItem.Layout>> done) {
-    request(queue, 0, new QueueMessage.GetLayout(), done);
+    request(queue, 0, new QueueMessage.GetLayout(queue), done);
   }
 
   /**

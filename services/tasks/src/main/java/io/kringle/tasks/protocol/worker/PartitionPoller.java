@@ -154,6 +154,7 @@ final class PartitionPoller {
     }
     pollsInFlight--;
     offeredSlots -= slots;
+    result.denial().ifPresent(work::denied);
     work.poll();
     if (pollsInFlight == 0) {
       again.cancel();

@@ -1,5 +1,6 @@
 package io.kringle.tasks.protocol.worker;
 
+import io.kringle.common.Failure;
 import io.kringle.common.Timer;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
@@ -150,6 +151,13 @@ public final class QueueWorker {
 
   public int running() {
     return running;
+  }
+
+  void denied(Failure denial) {
+    if (!isStopped) {
+      stop();
+      performer.denied(denial);
+    }
   }
 
   /** Stops requesting tasks. Running tasks continue. */

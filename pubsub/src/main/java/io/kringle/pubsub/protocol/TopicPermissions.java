@@ -1,0 +1,122 @@
+package io.kringle.pubsub.protocol;
+
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WORK;
+import static io.kringle.ring.Requirement.from;
+import static io.kringle.ring.Requirement.in;
+import static io.kringle.ring.Requirement.ring;
+import static io.kringle.ring.Requirement.rule;
+import static io.kringle.ring.Requirement.topic;
+
+import io.kringle.KringleTopics;
+import io.kringle.pubsub.messages.GroupMessage;
+import io.kringle.pubsub.messages.IndexMessage;
+import io.kringle.pubsub.messages.MessageId;
+import io.kringle.pubsub.messages.RingWideMessage;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.protocol.admin.TopicIndex;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Requirement;
+import io.kringle.ring.Schema;
+
+/**
+ * Declares what a client needs for the messages of topics and broadcasts. A client is a leaf of a
+ * tree, so it sends nothing that a parent or a dispatcher sends.
+ */
+public final class TopicPermissions {
+  private TopicPermissions() {}
+
+  public static void declare(Schema schema) {
+    subscriptions(schema);
+    anycasts(schema);
+    index(schema);
+    LedgerPermissions.declare(schema);
+    schema
+        .allowFromClients(
+            GroupMessage.Republish.class, again -> topic(again.name().topic(), PUBLISH))
+        .allowFromClients(
+            RingWideMessage.BroadcastRequest.class, all -> broadcast(all.origin(), all.id()))
+        .allowFromClients(RingWideMessage.Flood.class, all -> broadcast(all.origin(), all.id()));
+  }
+
+  private static Requirement broadcast(Peer origin, MessageId id) {
+    return from(origin).and(from(id.publisher())).and(ring(PUBLISH));
+  }
+
+  private static void subscriptions(Schema schema) {
+    schema
+        .allowFromAllClients(GroupMessage.DeliverAck.class)
+        .allowFromClients(TreeMessage.JoinTree.class, TopicPermissions::join)
+        .onDenial(
+            TreeMessage.JoinTree.class,
+            (join, reason) -> new TreeMessage.JoinDenied(join.topic(), reason))
+        .allowFromClients(TreeMessage.Adopt.class, adopt -> join(adopt.join()))
+        .allowFromClients(TreeMessage.Refresh.class, refresh -> topic(refresh.topic(), READ, WORK))
+        .allowFromClients(TreeMessage.Leave.class, leave -> topic(leave.topic(), READ, WORK))
+        .allowFromClients(TreeMessage.TakenOver.class, notice -> topic(notice.topic(), WORK))
+        .allowFromClients(
+            GroupMessage.MemberReport.class,
+            report -> from(report.node()).and(topic(report.name().topic(), WORK)));
+  }
+
+  private static Requirement join(TreeMessage.JoinTree join) {
+    return from(join.child()).and(topic(join.topic(), READ, WORK));
+  }
+
+  private static void anycasts(Schema schema) {
+    schema
+        .allowFromClients(TreeMessage.ProbeRequest.class, probe -> topic(probe.topic(), PUBLISH))
+        .allowFromClients(TreeMessage.Offer.class, TopicPermissions::offer)
+        .allowFromClients(
+            TreeMessage.AskClient.class,
+            ask ->
+                topic(ask.topic(), PUBLISH)
+                    .and(ask.offer().map(TopicPermissions::offer).orElse(Requirement.NONE)))
+        .allowFromClients(
+            TreeMessage.ProbeResponse.class,
+            probed ->
+                from(probed.node())
+                    .and(rule("without children", sender -> probed.children().isEmpty()))
+                    .and(topic(probed.topic(), WORK)))
+        .allowFromClients(TreeMessage.Accepted.class, accepted -> topic(accepted.topic(), WORK))
+        .allowFromClients(TreeMessage.Declined.class, declined -> topic(declined.topic(), WORK));
+  }
+
+  /** An offer with the id of another node's anycast would get the reply to that. */
+  private static Requirement offer(TreeMessage.Offer offer) {
+    return from(offer.id().publisher()).and(topic(offer.topic(), PUBLISH));
+  }
+
+  private static void index(Schema schema) {
+    schema
+        .allowFromClients(IndexMessage.UpdateIndex.class, TopicPermissions::update)
+        .allowFromClients(
+            IndexMessage.ReadIndex.class, read -> in(TopicIndex.TOPICS).and(list(read.prefix())))
+        .allowFromClients(
+            IndexMessage.ReadConsumers.class,
+            read -> in(TopicIndex.CONSUMERS).and(topic(read.topic(), READ, MONITOR)))
+        .allowFromClients(
+            IndexMessage.CountMembers.class,
+            count ->
+                in(TopicIndex.collection(count.group()))
+                    .and(topic(count.group().topic(), READ, MONITOR)));
+  }
+
+  private static Requirement update(IndexMessage.UpdateIndex update) {
+    IndexMessage.IndexEntry entry = update.entry();
+    Requirement addition =
+        entry.kind() == IndexMessage.Kind.TOPIC
+            ? topic(entry.topic(), PUBLISH, WORK)
+            : topic(entry.topic(), WORK);
+    return in(TopicIndex.collection(entry))
+        .and(update.present() ? addition : topic(entry.topic(), ADMIN));
+  }
+
+  /** A short prefix may also match the dead-letter topics of all other topics. */
+  private static Requirement list(String prefix) {
+    return topic(KringleTopics.DEAD_LETTER_PREFIX.startsWith(prefix) ? "" : prefix, MONITOR);
+  }
+}

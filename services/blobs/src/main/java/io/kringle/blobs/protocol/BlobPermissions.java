@@ -1,0 +1,133 @@
+package io.kringle.blobs.protocol;
+
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WRITE;
+import static io.kringle.ring.Requirement.from;
+import static io.kringle.ring.Requirement.key;
+import static io.kringle.ring.Requirement.ring;
+
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.common.Async;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Requirement;
+import io.kringle.ring.Schema;
+import io.kringle.ring.World;
+import java.util.Optional;
+
+/**
+ * Applies the grant of one node to blobs. Key prefixes cover names, and a restricted client reaches
+ * a blob only through a name that they cover. The schema checks the names in a message; only the
+ * catalog knows the names behind an id, so the handlers check those.
+ */
+public final class BlobPermissions {
+  private static final Requirement CATALOG = Requirement.in(CatalogTable.COLLECTION);
+
+  private final Grant grant;
+
+  BlobPermissions(Grant grant) {
+    this.grant = grant;
+  }
+
+  static BlobPermissions of(World world, Peer node) {
+    return new BlobPermissions(world.links().grant(node));
+  }
+
+  public static void declare(Schema schema) {
+    schema
+        .allowFromAllClients(
+            BlobMessage.Pending.class, BlobMessage.Outcome.class, BlobMessage.Inspection.class)
+        .allowFromClients(BlobMessage.BeginPut.class, begin -> put(begin.put()))
+        .allowFromClients(BlobMessage.AwaitCopies.class, await -> put(await.put()))
+        .allowFromClients(BlobMessage.Publish.class, publish -> put(publish.put()))
+        .allowFromClients(BlobMessage.Lookup.class, BlobPermissions::lookup)
+        .allowFromClients(
+            BlobMessage.MoveName.class,
+            move -> CATALOG.and(from(move.origin())).and(key(move.name(), WRITE)))
+        .allowFromClients(BlobMessage.ListBlobs.class, list -> CATALOG.and(ring(READ)))
+        .allowFromClients(BlobMessage.Delete.class, delete -> CATALOG.and(ring(WRITE)))
+        .allowFromClients(
+            BlobMessage.Report.class,
+            report -> CATALOG.and(from(report.node())).and(someName(READ, WRITE)))
+        .allowFromClients(BlobMessage.Announce.class, announce -> someName(READ, WRITE))
+        .allowFromClients(BlobMessage.ListPeers.class, list -> someName(READ))
+        .allowFromClients(BlobMessage.Inspect.class, inspect -> someName(READ))
+        .allowFromClients(BlobMessage.Download.class, download -> someName(WRITE));
+  }
+
+  private static Requirement put(BlobMessage.Put put) {
+    return CATALOG.and(from(put.origin())).and(key(put.name().orElse(""), WRITE));
+  }
+
+  /** A writer may look up what a put returns too, as a push must. A manifest is for readers. */
+  private static Requirement lookup(BlobMessage.Lookup lookup) {
+    Role[] roles = lookup.wantsManifest() ? new Role[] {READ} : new Role[] {READ, WRITE};
+    return CATALOG
+        .and(from(lookup.origin()))
+        .and(BlobId.isValid(lookup.blob()) ? someName(roles) : key(lookup.blob(), roles));
+  }
+
+  /** Requires a role for at least one name. */
+  private static Requirement someName(Role... roles) {
+    return sender ->
+        key(sender.grant().keys().stream().findFirst().orElse(""), roles).check(sender);
+  }
+
+  /** Returns whether the node may use only the blobs with certain names. */
+  boolean isRestricted() {
+    return !grant.keys().contains("");
+  }
+
+  /** Returns an entry without the names that the node may not see. */
+  Entry visible(Entry entry) {
+    Entry visible = entry;
+    for (String name : entry.names()) {
+      if (isRestricted() && grant.keys().stream().noneMatch(name::startsWith)) {
+        visible = visible.withName(name, false);
+      }
+    }
+    return visible;
+  }
+
+  /** Denies a blob without a permitted name, in the same way whether or not it exists. */
+  Optional<Failure> denial(Optional<Entry> entry) {
+    if (!isRestricted() || entry.filter(found -> !visible(found).names().isEmpty()).isPresent()) {
+      return Optional.empty();
+    }
+    String reason = "the token '%s' can use a blob only through a name with a permitted prefix: %s";
+    return Optional.of(
+        Failure.of(Failure.Kind.PERMISSION_DENIED, reason.formatted(grant.name(), grant.keys())));
+  }
+
+  /** Succeeds if the node has a role for a blob. Asks the catalog only for a restricted one. */
+  Async<Boolean> require(Role role, BlobId id, CatalogClient catalog) {
+    Optional<String> lacking = grant.denial(role);
+    if (lacking.isPresent()) {
+      return done -> done.accept(Result.failed(Failure.Kind.PERMISSION_DENIED, lacking.get()));
+    }
+    if (!isRestricted()) {
+      return Async.of(true);
+    }
+    return done ->
+        catalog
+            .lookup(id.hex())
+            .start(
+                result ->
+                    done.accept(
+                        result.fold(
+                            found -> verdict(Optional.of(found.entry())),
+                            failure ->
+                                failure.kind() == Failure.Kind.NOT_FOUND
+                                    ? verdict(Optional.empty())
+                                    : Result.failed(failure))));
+  }
+
+  private Result<Boolean> verdict(Optional<Entry> entry) {
+    return denial(entry).<Result<Boolean>>map(Result::failed).orElse(Result.ok(true));
+  }
+}
