@@ -2,11 +2,11 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.common.Ranges;
-import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Id;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The name of a ledger. Requests carry the name and not the id, so that a member can check what a
@@ -23,10 +23,12 @@ public record LedgerName(List<String> parts) {
   /** Validates the parts. */
   public LedgerName {
     Ranges.within("the number of parts of a ledger's name", parts.size(), 1, MAX_PARTS);
-    parts.forEach(
-        part ->
-            FieldRanges.require(
-                Names.validatePrefix(part).map(reason -> "the name of a ledger " + reason)));
+    for (String part : parts) {
+      Optional<String> problem = Names.validatePrefix(part);
+      if (problem.isPresent()) {
+        throw new IllegalArgumentException("the name of a ledger " + problem.get());
+      }
+    }
     parts = List.copyOf(parts);
   }
 

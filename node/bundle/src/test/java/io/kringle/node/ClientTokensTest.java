@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.BlobOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleBlobs;
 import io.kringle.KringleBuilder;
 import io.kringle.PeerChannel;
 import io.kringle.common.access.Role;
@@ -63,6 +65,26 @@ class ClientTokensTest {
             .contains("was revoked");
       }
       assertThat(Await.join(rotated.store().increment("rotated", 1))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void restrictedClientsExchangeOnlyTheBlobsOfTheirPrefix() throws IOException {
+    Path source = Files.writeString(directory.resolve("source"), "content");
+    Path target = directory.resolve("target");
+    BlobOptions options = BlobOptions.DEFAULT.copies(1);
+    KringleBlobs member = ring.members().get(0).blobs();
+    String secret = Await.join(member.put(directory.resolve("ring.crt"), options)).id();
+    try (Kringle writer = ring.client(ring.token(Role.WRITE, List.of("own/"))).startAndWait();
+        Kringle reader = ring.client(ring.token(Role.READ, List.of("own/"))).startAndWait()) {
+      Await.join(writer.blobs().put(source, options.name("own/file")));
+      Await.join(reader.blobs().get("own/file", target));
+
+      assertThat(target).hasContent("content");
+      assertThatThrownBy(() -> Await.join(reader.blobs().get(secret, target)))
+          .hasMessageContaining("the token 'app' can use a blob only through a name");
+      assertThatThrownBy(() -> Await.join(reader.store().put("own/key", "value")))
+          .hasMessageContaining("the token 'app' lacks the role");
     }
   }
 

@@ -62,7 +62,11 @@ final class SecuredRing implements AutoCloseable {
   }
 
   String token(Role role) {
-    Grant grant = new Grant("", "app", Set.of(role), Grant.ALL, Grant.ALL, Optional.empty());
+    return token(role, Grant.ALL);
+  }
+
+  String token(Role role, List<String> prefixes) {
+    Grant grant = new Grant("", "app", Set.of(role), prefixes, prefixes, Optional.empty());
     return Await.join(new Tokens(members.get(0).store()).issue(grant, Instant.now())).text();
   }
 

@@ -9,6 +9,7 @@ import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;

@@ -48,6 +48,7 @@ class TopicWireNumbersTest {
         new TreeMessage.MessageBundle(
             List.of(new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY)))),
         new TreeMessage.NotParent(topic),
+        new TreeMessage.JoinDenied(topic, "denied"),
         new TreeMessage.Leave(topic),
         new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY)),
         new TreeMessage.FetchRequest(topic, 1, peer, 1),

@@ -2,11 +2,13 @@ package io.kringle.node.clients;
 
 import io.kringle.RingClient;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.OperationTally;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +25,12 @@ public sealed interface ClientMessage extends Message {
         .add(261, VerifiedClient.class)
         .add(262, RingClient.Credential.class)
         .add(263, OperationTally.Count.class)
-        .addClientRequest(264, ClientReport.class)
+        .addCarried(264, ClientReport.class)
         .addCarried(265, ReportAccepted.class)
-        .addClientRequest(266, ListClients.class)
-        .addCarried(267, ClientPage.class);
+        .addCarried(266, ListClients.class)
+        .addCarried(267, ClientPage.class)
+        .allowFromAllClients(ClientReport.class)
+        .allowFromClients(ListClients.class, list -> Requirement.ring(Role.MONITOR));
   }
 
   /**

@@ -55,6 +55,9 @@ final class CopyReporter {
   private boolean hasFirstCopies;
   private Intent intent = Intent.STAY;
 
+  /** Whether the latest report was denied. Such a client reports only when it is prompted. */
+  private boolean isDenied;
+
   /** The copies of the latest round; empty before the first. */
   private Optional<Map<BlobId, LocalCopy>> local = Optional.empty();
 
@@ -138,6 +141,7 @@ final class CopyReporter {
         catalog.request(new BlobMessage.Report(node.ring().self(), reported, lines));
     report.start(
         result -> {
+          isDenied = result.denial().isPresent();
           if (result instanceof Result.Ok<Instructions> ok && !isErased) {
             hasReconciled = true;
             owesReport = reported != intent;
@@ -199,6 +203,9 @@ final class CopyReporter {
             pause,
             () -> {
               isBusy = false;
+              if (isDenied && !isPrompted) {
+                return;
+              }
               Duration delay =
                   owesReport || intent != Intent.STAY
                       ? SHORT_INTERVAL

@@ -196,7 +196,11 @@ public final class RemoteCopies {
                 peer,
                 request,
                 INSPECT_TIMEOUT,
-                result -> done.accept(Result.ok(toCopy(peer, result))));
+                result ->
+                    done.accept(
+                        result.denial().isPresent()
+                            ? Result.failed(result.denial().get())
+                            : Result.ok(toCopy(peer, result))));
   }
 
   private static Optional<BlobStatus.Copy> toCopy(Peer peer, Result<Message> response) {

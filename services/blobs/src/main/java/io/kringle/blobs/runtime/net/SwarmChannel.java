@@ -53,7 +53,6 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
   SwarmChannel(SwarmLoop swarm, Function<PeerConnection, PeerSession> start) {
     this.traffic = swarm.traffic;
     this.swarm = swarm;
-
     this.start = start;
   }
 

@@ -1,0 +1,314 @@
+package io.kringle.node.permissions;
+
+import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.common.access.Role.MONITOR;
+import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WORK;
+import static io.kringle.common.access.Role.WRITE;
+import static io.kringle.node.permissions.GuardedRing.grant;
+import static io.kringle.node.permissions.Operations.BYTES;
+import static io.kringle.node.permissions.Operations.TIME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.AnycastOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.Lease;
+import io.kringle.ManycastReplies;
+import io.kringle.Names;
+import io.kringle.QueueStatus;
+import io.kringle.StoreChange;
+import io.kringle.WriteCondition;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.node.permissions.GuardedRing.Liar;
+import io.kringle.node.permissions.GuardedRing.Sent;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.IndexMessage;
+import io.kringle.pubsub.messages.MessageId;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.protocol.admin.TopicIndex;
+import io.kringle.pubsub.protocol.durable.DurableEntry;
+import io.kringle.pubsub.protocol.durable.DurableSubscription;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.UpdateAttempt;
+import io.kringle.replication.Write;
+import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.WatchMessage;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A client with a token for {@code own-} tries to reach what lies outside that prefix. */
+class LyingClientTest {
+  private static final String OWN = "own-";
+  private static final String TOKEN = Names.INTERNAL + "tokens/0123456789abcdef";
+
+  private final GuardedRing ring = new GuardedRing();
+  private final Kringle member = ring.member();
+
+  @AfterEach
+  void stop() {
+    ring.closeAfterLies();
+  }
+
+  private static void assertFails(Failure.Kind kind, Result<Message> result) {
+    assertThat(result.fold(Object::toString, failure -> failure.kind().name()))
+        .isEqualTo(kind.name());
+  }
+
+  private static void assertDenied(Result<Message> result) {
+    assertFails(Failure.Kind.PERMISSION_DENIED, result);
+  }
+
+  private static <T> T value(Result<Message> result, Class<T> type) {
+    return type.cast(result.fold(message -> message, failure -> failure));
+  }
+
+  private static WatchMessage.WatchRequest watch(Id at, Id to, String text, boolean exact) {
+    return new WatchMessage.WatchRequest(at, to, text, exact, true, 0, 0, false, "");
+  }
+
+  @Test
+  void anIdOrACursorLeadsToNoOtherRecord() {
+    ring.get(member.store().putAll(Map.of("a", BYTES, OWN + "k", BYTES, "secret", BYTES)));
+    Liar liar = ring.liar(grant(READ, OWN));
+    Id secret = Id.ofKey("secret");
+
+    assertThat(
+            value(
+                    liar.ask(watch(secret, secret.next(), OWN + "k", true)),
+                    WatchMessage.WatchReply.class)
+                .changes())
+        .noneMatch(change -> change.key().equals("secret") || change.present());
+    for (String from : List.of("", "a", "secret")) {
+      RecordMessage.KeyPage page =
+          value(
+              liar.ask(new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, OWN, from, 1, false, false)),
+              RecordMessage.KeyPage.class);
+      assertThat(page.records()).allMatch(record -> record.key().startsWith(OWN));
+      assertThat(page.next()).isEmpty();
+    }
+    assertDenied(liar.ask(new RecordMessage.ReadAll(List.of(OWN + "k", "secret"))));
+  }
+
+  @Test
+  void noTokenReadsTheHashesOfTokens() {
+    ring.get(member.store().putAll(Map.of(TOKEN, BYTES, ".k", BYTES, "z", BYTES)));
+    Kringle admin = ring.client(grant(ADMIN, ""));
+    List<String> seen = new ArrayList<>();
+    ring.get(
+        admin
+            .store()
+            .watchPrefix(
+                "",
+                change -> {
+                  if (change instanceof StoreChange.Entry entry) {
+                    seen.add(entry.key());
+                  }
+                }));
+    ring.get(member.store().put(TOKEN, "changed"));
+    ring.get(member.store().put("last", BYTES));
+    ring.ring.await(() -> seen.contains("last"), GuardedRing.LIMIT);
+    assertThat(seen).containsExactlyInAnyOrder(".k", "z", "last");
+
+    Liar liar = ring.liar(grant(ADMIN, ""));
+    assertDenied(liar.ask(new RecordMessage.Read(TOKEN)));
+    assertDenied(liar.ask(new RecordMessage.ReadStale(TOKEN)));
+    assertDenied(liar.ask(watch(Id.ZERO, Id.ZERO, Names.INTERNAL, false)));
+    assertDenied(
+        liar.ask(
+            new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, Names.INTERNAL, "", 1, true, false)));
+  }
+
+  @Test
+  void aDeniedKeyOrTopicFailsNoOtherOfItsBatch() {
+    Kringle client = ring.client(grant(ADMIN, OWN));
+    assertThat(
+            ring.get(
+                client.store().putAll(new TreeMap<>(Map.of(OWN + "k", BYTES, "secret", BYTES)))))
+        .map(result -> result.failure().isPresent())
+        .containsExactly(false, true);
+
+    CompletionStage<?> denied = client.topics().publish("secret", BYTES);
+    assertThat(ring.get(client.topics().publish(OWN + "t", BYTES)).sequence()).isOne();
+    Throwable failure = ring.get(denied.<Throwable>handle((value, thrown) -> thrown));
+    assertThat(ApiFailures.of(failure).kind()).isEqualTo(KringleException.Kind.PERMISSION_DENIED);
+    assertThat(ring.sent).anyMatch(each -> each.message() instanceof LedgerMessage.AddAll);
+  }
+
+  @Test
+  void theConflictOfAnUpdateShowsAWriterNoValue() {
+    Write write = new Write(OWN + "k", WriteCondition.ABSENT, Optional.of(Bytes.EMPTY));
+    assertDenied(
+        ring.liar(grant(WRITE, OWN))
+            .ask(
+                new RecordMessage.WriteRequest(
+                    new OpId(1, 1), write, 0, 0, Optional.of(new UpdateAttempt(1, false)))));
+  }
+
+  @Test
+  void listsHaveOnlyPermittedNames() {
+    for (String name : List.of(OWN + "x", "secret")) {
+      ring.get(member.tasks().queue(name, String.class).enqueue("task"));
+      ring.get(member.sagas().saga(name, String.class).start("id", "input"));
+    }
+    Kringle client = ring.client(grant(Set.of(READ, MONITOR), List.of(), List.of(OWN, "d")));
+
+    assertThat(ring.get(client.tasks().queues())).map(QueueStatus::name).containsExactly(OWN + "x");
+    assertThat(ring.get(client.sagas().names())).containsExactly(OWN + "x");
+    assertDenied(
+        ring.liar(grant(MONITOR, "d")).ask(TopicIndex.TOPICS, new IndexMessage.ReadIndex("d", "")));
+    assertFails(
+        Failure.Kind.REFUSED,
+        ring.liar(grant(MONITOR, "a"))
+            .ask(TopicIndex.CONSUMERS, new IndexMessage.ReadIndex("a", "")));
+  }
+
+  @Test
+  void theTokenOrIdOfAnotherLeaseIsOfNoUse() {
+    Lease lease = ring.get(ring.client(Grant.OPEN).leases().acquire("secret", TIME, TIME));
+    Sent sent =
+        ring.sent.stream()
+            .filter(each -> each.message() instanceof LeaseMessage.Acquire)
+            .findFirst()
+            .orElseThrow();
+    long id = ((LeaseMessage.Acquire) sent.message()).id();
+    Id shard = sent.collection().orElseThrow();
+    Liar liar = ring.liar(grant(WORK, OWN));
+    Optional<Id> self = Optional.of(liar.self.id());
+    List<LeaseMessage.ShardTokens> guess =
+        List.of(new LeaseMessage.ShardTokens(shardOf("secret"), List.of(), List.of(lease.token())));
+    String neighbour =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> OWN + i)
+            .filter(name -> shardOf(name) == shardOf("secret"))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(
+            value(liar.ask(shard, new LeaseMessage.Renew(self, guess)), LeaseMessage.Renewed.class)
+                .shards())
+        .containsExactly(
+            new LeaseMessage.ShardRenewal(shardOf("secret"), List.of(lease.token()), List.of()));
+    assertFails(
+        Failure.Kind.REFUSED, liar.ask(shard, new LeaseMessage.Renew(Optional.empty(), guess)));
+    assertFails(
+        Failure.Kind.INVALID,
+        liar.ask(
+            shard,
+            new LeaseMessage.Acquire(
+                id,
+                id,
+                neighbour,
+                false,
+                1_000,
+                false,
+                "liar",
+                liar.self,
+                Optional.empty(),
+                Optional.empty())));
+    assertFails(
+        Failure.Kind.NOT_HELD,
+        liar.ask(shard, new LeaseMessage.ReleaseDetached(neighbour, lease.token())));
+    liar.ask(shard, new LeaseMessage.Withdraw(self, List.of(id), false));
+    assertThat(ring.get(member.leases().status("secret"))).isPresent();
+  }
+
+  private static int shardOf(String lease) {
+    return Math.floorMod(Id.ofKey(lease).low(), LeaseFields.SHARDS);
+  }
+
+  private static LedgerMessage.Add add(LedgerName ledger, Bytes item) {
+    return new LedgerMessage.Add(ledger, List.of(new OpId(1, 1)), List.of(item), 0, 0);
+  }
+
+  @Test
+  void aConsumerNeitherPublishesNorDeletes() {
+    Liar liar = ring.liar(grant(WORK, OWN));
+    LedgerName durable = DurableSubscriptions.ledger(OWN, "d");
+
+    assertDenied(liar.ask(add(LedgerName.of(OWN), Bytes.EMPTY)));
+    assertDenied(liar.ask(add(MessageChunks.ledger(OWN), Bytes.EMPTY)));
+    assertDenied(liar.ask(add(new GroupName(OWN, "g").ledgerName(), Bytes.EMPTY)));
+    assertDenied(
+        liar.ask(add(durable, new DurableEntry(0, DurableEntry.DELETED, 0, liar.self).encode())));
+    assertDenied(
+        liar.ask(
+            new LedgerMessage.Retain(new OpId(1, 2), durable, DurableSubscription.RETENTION, 9)));
+    assertDenied(
+        liar.ask(new LedgerMessage.ReadLedger(DurableSubscriptions.ledger("secret", OWN), 0)));
+    assertDenied(
+        liar.ask(
+            new LedgerMessage.ReadLedger(
+                LedgerName.of(new GroupName("secret", OWN).deadLetters()), 0)));
+  }
+
+  @Test
+  void anAnycastReachesOnlyPermittedTopicsAndOnlyWorkers() {
+    Liar liar = ring.liar(grant(PUBLISH, OWN));
+    TreeMessage.Offer smuggled =
+        new TreeMessage.Offer("secret", new MessageId(liar.self.id(), 1, 1), 0, 0, 1, Bytes.EMPTY);
+    assertDenied(liar.ask(new TreeMessage.AskClient(OWN, Id.ZERO, Optional.of(smuggled))));
+    assertFails(
+        Failure.Kind.REFUSED,
+        liar.ask(new TreeMessage.Offer(OWN, new MessageId(Id.ZERO, 1, 1), 0, 0, 1, Bytes.EMPTY)));
+
+    ring.denials.clear();
+    ring.get(ring.client(grant(READ, OWN)).topics().subscribe(OWN, new NamedOperations.Acceptor()));
+    ring.get(ring.client(grant(WORK, OWN)).topics().subscribe(OWN, new NamedOperations.Acceptor()));
+    ManycastReplies replies =
+        ring.get(
+            ring.client(grant(PUBLISH, OWN))
+                .topics()
+                .manycast(OWN, BYTES, 2, AnycastOptions.DEFAULT));
+    assertThat(replies.replies()).hasSize(1);
+    assertThat(ring.denials).isEmpty();
+  }
+
+  @Test
+  void theIdOfABlobGrantsNothing() {
+    BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
+    Id catalog = CollectionKind.BLOBS.collection("blobs");
+    Liar liar = ring.liar(grant(ADMIN, OWN));
+    BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, Optional.of(OWN), Optional.empty());
+
+    assertFails(Failure.Kind.NOT_FOUND, liar.ask(catalog, new BlobMessage.Publish(put)));
+    assertDenied(
+        liar.ask(
+            catalog, new BlobMessage.MoveName(liar.self, OWN, Optional.empty(), Optional.of(id))));
+    assertDenied(liar.ask(new BlobMessage.Download(1, id)));
+    assertDenied(liar.ask(new BlobMessage.Inspect(id)));
+    Result<Message> lookup =
+        liar.ask(catalog, new BlobMessage.Lookup(liar.self, id.hex(), true, true));
+    assertDenied(lookup);
+    assertThat(liar.ask(catalog, new BlobMessage.Lookup(liar.self, "0".repeat(64), true, true)))
+        .isEqualTo(lookup);
+
+    ring.get(member.blobs().compareAndSetName(OWN, Optional.empty(), Optional.of(id.hex())));
+    assertThat(ring.get(ring.client(grant(READ, OWN)).blobs().info(id.hex())).names())
+        .containsExactly(OWN);
+  }
+}
