@@ -33,7 +33,10 @@ public final class UnreachableMembers implements RingListener {
   /** Notes a lost connection or a failed dial. */
   public void failed(Peer peer, String reason) {
     if (!peer.isClient()) {
-      String brief = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));
+      String brief =
+          reason.length() <= MAX_REASON_LENGTH
+              ? reason
+              : reason.substring(0, MAX_REASON_LENGTH) + "...";
       attempts.putNewest(peer.id(), new Attempt(peer, brief, world.now()));
     }
   }

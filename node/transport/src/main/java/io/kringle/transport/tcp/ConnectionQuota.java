@@ -8,6 +8,7 @@ import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.transport.tcp.tunnel.TunnelServer;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
@@ -47,7 +48,7 @@ final class ConnectionQuota {
 
   private record Source(Optional<InetAddress> address, boolean isTunnel) {
     static Source of(Connection accepted) {
-      return new Source(accepted.remote(), Tunnels.isTunnelled(accepted));
+      return new Source(accepted.remote(), TunnelServer.isForwarded(accepted.channel()));
     }
   }
 

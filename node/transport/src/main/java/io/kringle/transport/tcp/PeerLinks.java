@@ -38,7 +38,7 @@ final class PeerLinks {
         new RevocationGossip(
             context.authenticator(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
-    this.tunnels = new Tunnels(context, sockets, this);
+    this.tunnels = new Tunnels(context, sockets, this::retire);
     this.connections = new Connections(context, sockets, this);
     this.contacts = new PendingDials(context, to -> connections.dial(to, Optional.empty(), false));
   }
@@ -134,7 +134,7 @@ final class PeerLinks {
     if (paths != null) {
       paths.accepted(channel, connection);
     }
-    tunnels.accepted(channel, connection);
+    tunnels.accepted(channel, () -> connections.release(connection));
   }
 
   /** Whether a connection is the current one of its link, and nothing is queued for it. */

@@ -177,7 +177,10 @@ final class Sockets {
     static ConnectFailure by(Throwable cause) {
       boolean isRefused =
           cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-      return new ConnectFailure(isRefused, "cannot connect: " + cause.getMessage());
+      // The epoll transport puts its system call and error number before the cause.
+      String reason =
+          String.valueOf(cause.getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+      return new ConnectFailure(isRefused, "cannot connect: " + reason);
     }
 
     Unreachable asVerdict() {

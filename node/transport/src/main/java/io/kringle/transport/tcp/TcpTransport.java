@@ -342,7 +342,11 @@ public final class TcpTransport {
   public TcpStats stats() {
     return context
         .counters()
-        .snapshot(links.connections.all().size(), context.budget().queued(), links.tunnels);
+        .snapshot(
+            links.connections.all().size(),
+            context.budget().queued(),
+            links.tunnels.count(),
+            links.tunnels.refusals());
   }
 
   /**

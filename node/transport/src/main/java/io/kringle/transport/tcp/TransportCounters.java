@@ -20,7 +20,7 @@ final class TransportCounters {
     lastRefusal = Optional.of(reason);
   }
 
-  TcpStats snapshot(int connections, long queuedBytes, Tunnels tunnels) {
+  TcpStats snapshot(int connections, long queuedBytes, int tunnels, long refusedTunnels) {
     return new TcpStats(
         connections,
         queuedBytes,
@@ -32,8 +32,8 @@ final class TransportCounters {
         droppedTooLarge,
         malformed,
         dialBacks,
-        tunnels.count(),
-        tunnels.refusals(),
+        tunnels,
+        refusedTunnels,
         refusedHandshakes,
         lastRefusal);
   }

@@ -35,17 +35,18 @@ final class Tunnels {
   final Splicer splicer;
   private final TransportContext context;
   private final Sockets sockets;
-  private final PeerLinks links;
+  private final Consumer<Connection> retire;
   private Optional<TunnelClient> client = Optional.empty();
   private Optional<TunnelServer> server = Optional.empty();
 
   /** The ring of the latest member. A joining client dials members before it adopts their ring. */
   private Optional<Id> ringSeen = Optional.empty();
 
-  Tunnels(TransportContext context, Sockets sockets, PeerLinks links) {
+  /** {@code retire} closes a connection gracefully. */
+  Tunnels(TransportContext context, Sockets sockets, Consumer<Connection> retire) {
     this.context = context;
     this.sockets = sockets;
-    this.links = links;
+    this.retire = retire;
     this.splicer =
         new Splicer(
             context.loop(), () -> sockets.newLoop(new DefaultThreadFactory("kringle-relay", true)));
@@ -112,8 +113,9 @@ final class Tunnels {
     }
   }
 
-  void accepted(Channel channel, Connection connection) {
-    server.ifPresent(it -> it.accepted(channel, () -> links.connections.release(connection)));
+  /** Prepares an accepted channel; as {@link TunnelServer#accepted}. */
+  void accepted(Channel channel, Runnable spliced) {
+    server.ifPresent(it -> it.accepted(channel, spliced));
   }
 
   /** Learns from a new connection of a link. */
@@ -145,7 +147,7 @@ final class Tunnels {
             id ->
                 client
                     .orElseThrow()
-                    .checkDirect(connection.peer(), id, () -> links.retire(connection)));
+                    .checkDirect(connection.peer(), id, () -> retire.accept(connection)));
   }
 
   /** Returns the route by which a client has dialled the peer of an open connection. */
