@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -25,14 +26,14 @@ public final class SimulatedDns {
   /** Each kind of bad answer is one in this many. */
   private static final int ONE_IN = 6;
 
-  private final Simulation simulation;
+  private final LongSupplier now;
   private final RandomGenerator random;
   private final Map<Endpoint, Function<Peer, List<Endpoint>>> names = new LinkedHashMap<>();
 
   private record Answer(List<Endpoint> addresses, long at) {}
 
-  SimulatedDns(Simulation simulation, long seed) {
-    this.simulation = simulation;
+  SimulatedDns(LongSupplier now, long seed) {
+    this.now = now;
     random = new SplittableRandom(seed).split();
   }
 
@@ -43,13 +44,13 @@ public final class SimulatedDns {
 
   /** Publishes a name with faults: some answers are empty, partial, or up to ten seconds old. */
   public void publishUnreliably(Endpoint name, Supplier<List<Endpoint>> addresses) {
-    Answer[] cached = {new Answer(List.of(), simulation.now())};
+    Answer[] cached = {new Answer(List.of(), now.getAsLong())};
     publish(
         name,
         asker -> {
           boolean isStale = random.nextInt(ONE_IN) == 0;
-          if (!isStale || simulation.now() - cached[0].at() > MAX_STALENESS) {
-            cached[0] = new Answer(addresses.get(), simulation.now());
+          if (!isStale || now.getAsLong() - cached[0].at() > MAX_STALENESS) {
+            cached[0] = new Answer(addresses.get(), now.getAsLong());
           }
           return switch (random.nextInt(ONE_IN)) {
             case 0 -> List.of();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: {@code back} is the opposite direction once the receiver has been reached over this
  * link. It may have been closed since.
  */
-final class SimulatedLink {
+final class SimulatedLink implements SimulatedNetwork.Link {
   private final SimulatedNode to;
   private final long latency;
   private @Nullable SimulatedLink back;
@@ -27,22 +27,19 @@ final class SimulatedLink {
     return to;
   }
 
-  /** Nanoseconds one way, without jitter. */
-  long latency() {
+  @Override
+  public long latency() {
     return latency;
   }
 
-  /**
-   * Returns when a message that takes {@code nanos} to transmit has left, after all earlier
-   * messages.
-   */
-  long through(long now, long nanos) {
+  @Override
+  public long through(long now, long nanos) {
     busyUntil = Math.max(busyUntil, now) + nanos;
     return busyUntil;
   }
 
-  /** Returns the arrival time, no sooner than {@code earliest} and after all earlier messages. */
-  long inOrder(long earliest) {
+  @Override
+  public long inOrder(long earliest) {
     lastArrival = Math.max(lastArrival, earliest);
     return lastArrival;
   }

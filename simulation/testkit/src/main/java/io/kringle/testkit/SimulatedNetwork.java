@@ -115,7 +115,7 @@ public final class SimulatedNetwork {
   }
 
   /** Returns the arrival time of each copy of a message that is sent now; none if it is lost. */
-  long[] arrivals(long now, SimulatedLink link, Message message) {
+  long[] arrivals(long now, Link link, Message message) {
     long sent = link.through(now, nanosOf.applyAsLong(message));
     if (loss > 0 && random.nextDouble() < loss) {
       return LOST;
@@ -128,6 +128,21 @@ public final class SimulatedNetwork {
     return twice
         ? new long[] {arrival, arrival + random.nextLong(MAX_LATENCY)}
         : new long[] {arrival};
+  }
+
+  /** The timing of one direction of a connection. */
+  interface Link {
+    /** Returns the nanoseconds one way, without jitter. */
+    long latency();
+
+    /**
+     * Returns when a message that takes {@code nanos} to transmit has left, after all earlier
+     * messages.
+     */
+    long through(long now, long nanos);
+
+    /** Returns the arrival time, no sooner than {@code earliest} and after all earlier messages. */
+    long inOrder(long earliest);
   }
 
   private record Direction(Id from, Id to) {}

@@ -74,7 +74,7 @@ public final class Simulation {
   private Simulation(long seed, Optional<Latencies> latencies, UnaryOperator<Message> wire) {
     this.seed = seed;
     this.wire = wire;
-    this.dns = new SimulatedDns(this, seed);
+    this.dns = new SimulatedDns(this::now, seed);
     this.network =
         new SimulatedNetwork(
             new SplittableRandom(seed),
