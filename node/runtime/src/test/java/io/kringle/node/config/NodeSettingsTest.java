@@ -107,14 +107,15 @@ class NodeSettingsTest {
   void parsesNumbersDurationsSizesAndListsFromEnvironment() {
     NodeConfig config =
         read(Map.of(
-                "KRINGLE_SEEDS", "a:1, b:2,",
+                "KRINGLE_SEEDS", "10.0.0.1:1, 10.0.0.2:2,",
                 "KRINGLE_MAY_START_RING", "true",
                 "KRINGLE_STORE_RESERVE", "10 KiB",
                 "KRINGLE_HTTP_GATEWAY_HEARTBEAT", "3s",
                 "KRINGLE_HTTP", ""))
             .config();
 
-    assertThat(config.seeds()).containsExactly(new Endpoint("a", 1), new Endpoint("b", 2));
+    assertThat(config.seeds())
+        .containsExactly(new Endpoint("10.0.0.1", 1), new Endpoint("10.0.0.2", 2));
     assertThat(config.mayStartRing()).isTrue();
     assertThat(config.storage().reserveBytes()).isEqualTo(10 * 1024);
     assertThat(config.gateway().heartbeat()).hasSeconds(3);
