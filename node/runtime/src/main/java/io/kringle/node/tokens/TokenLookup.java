@@ -36,8 +36,12 @@ public final class TokenLookup {
 
   private static void respond(ProtocolStack stack, VerifyToken request, Responder responder) {
     Optional<Claim> claim = Claim.parse(request.claim());
-    if (claim.isEmpty() || !stack.ring().ownsArc()) {
-      responder.fail(Failure.Kind.REFUSED, "the claim is malformed, or this node is not a member");
+    if (claim.isEmpty()) {
+      responder.fail(Failure.Kind.INVALID, "the claim is malformed");
+      return;
+    }
+    if (!stack.ring().ownsArc()) {
+      responder.fail(Failure.Kind.UNAVAILABLE, "this node is not a member");
       return;
     }
     verify(
