@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -159,6 +160,10 @@ final class Corpus {
 
   Optional<Id> collection() {
     return pick(collections);
+  }
+
+  Optional<Id> collection(Predicate<Id> isSuitable) {
+    return pick(collections.stream().filter(isSuitable).toList());
   }
 
   /** Returns a record of this type that an honest node has sent. */

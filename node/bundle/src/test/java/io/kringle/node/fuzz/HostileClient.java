@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** A client node without a protocol stack, which sends forged messages and forges its responses. */
@@ -85,6 +86,11 @@ final class HostileClient implements Inbound {
   /** Forges a message, and sends it to all members, of which one leads its arc. */
   void attack(Class<?> type, List<Peer> members) {
     Optional<Corpus.Sample> sample = corpus.sample(type);
+    Optional<Corpus.Sample> model = sample.or(() -> corpus.relative(type));
+    if (sample.isEmpty()) {
+      // A request is accepted only with the name of an existing collection, which relatives have.
+      model.map(Corpus.Sample::message).ifPresent(corpus::recall);
+    }
     byte[] forged =
         new Forger(corpus, random, self).message(type, sample.map(Corpus.Sample::message));
     Optional<Message> decoded = Corpus.decode(forged);
@@ -97,7 +103,9 @@ final class HostileClient implements Inbound {
     Optional<Id> collection =
         random.nextInt(12) == 0
             ? corpus.collection()
-            : sample.or(() -> corpus.relative(type)).flatMap(Corpus.Sample::collection);
+            : model
+                .flatMap(Corpus.Sample::collection)
+                .map(usual -> decoded.flatMap(message -> named(message, usual)).orElse(usual));
     Bytes body =
         collection
             .map(
@@ -115,6 +123,12 @@ final class HostileClient implements Inbound {
         unrefused.put(requests, type);
       }
     }
+  }
+
+  /** Returns a collection that accepts a forged request, whose name may not be its sample's. */
+  private Optional<Id> named(Message request, Id usual) {
+    Predicate<Id> accepts = id -> isPermitted(self, request, Optional.of(id), 1);
+    return accepts.test(usual) ? Optional.of(usual) : corpus.collection(accepts);
   }
 
   /** Returns few different ids, so that a command may meet the receipt of any other. */
