@@ -166,24 +166,24 @@ class ConnectionOverloadTest {
 
   @Test
   void activeUnknownPeersLeaveConnectionsForPinnedPeers() throws IOException {
-    TestNode node = node("node", atMost(CONNECTIONS, 1, true));
+    int limit = 32;
+    TestNode node = node("node", atMost(limit, 1, true));
     TestNode friend = node("friend", TcpConfig.Limits.DEFAULT);
     TestNode late = node("late", TcpConfig.Limits.DEFAULT);
     node.keep(friend.self(), late.self());
     exchange(friend, node, 1);
 
-    for (int i = 0; i < 1_100; i++) {
-      talk(stranger(node, i));
-    }
+    // Idle strangers are evicted, so each attempt brings enough active ones to reach the limit.
     eventually(
         () -> {
-          sockets.forEach(ConnectionOverloadTest::talk);
-          stranger(node, sockets.size());
+          for (int i = 0; i < limit; i++) {
+            talk(stranger(node, sockets.size()));
+          }
           return node.stats().lastRefusal().equals(Optional.of("connection limit reached"));
         });
     exchange(late, node, 2);
     exchange(friend, node, 3);
-    assertThat(node.stats().connections()).isLessThanOrEqualTo(CONNECTIONS);
+    assertThat(node.stats().connections()).isLessThanOrEqualTo(limit);
     assertThat(friend.unreachable).isEmpty();
     assertThat(late.unreachable).isEmpty();
   }
