@@ -159,6 +159,28 @@ class SwarmEngineTest {
   }
 
   @Test
+  void aClientThatKnowsAManifestGetsPiecesOnlyWithPermission() {
+    key = Optional.of(RingKey.create("test", Instant.now()));
+    EngineNode holder = announced(UNLIMITED);
+    Manifest blob = put(holder, 3 * PIECE);
+    EngineNode liar = client("liar");
+
+    var unused = liar.engine.fetch(blob, Purpose.CACHE);
+    eventually(() -> holder.denied.contains("liar"));
+    assertGets(client("reader"), blob);
+
+    assertThat(liar.metric("received.bytes")).isZero();
+  }
+
+  private EngineNode client(String token) {
+    EngineNode client =
+        new EngineNode(
+            loop.next(), temp.resolve(token), UNLIMITED, tracker, key, Optional.of(token));
+    nodes.add(client);
+    return client;
+  }
+
+  @Test
   void aRangeIsReadWhileItArrives() throws IOException {
     Manifest blob = put(announced(UNLIMITED), 40 * PIECE);
 
