@@ -198,7 +198,7 @@ public final class ReplicationWireNumbers {
         .add(349, UpdateAttempt.class)
         .addCarried(500, Receipt.class)
         .add(501, CommandId.class)
-        .add(510, LedgerName.class);
+        .add(502, LedgerName.class);
     // The features that own a collection or a ledger declare what its requests require.
     schema.allowFromAllClients(
         ClientMessage.Locate.class, CollectionMessage.CollectionRequest.class);

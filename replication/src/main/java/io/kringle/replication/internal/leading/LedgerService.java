@@ -67,10 +67,10 @@ final class LedgerService {
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
   void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
-
+    Id id = add.ledger();
     int envelopes = ENVELOPE * (add.ops().size() - 1);
     Optional<OpenLedger> found =
-        proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(add.ledger());
+        proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(id);
     if (found.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
@@ -84,8 +84,8 @@ final class LedgerService {
       Consumer<ClientMessage.Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
-      } else if (!proposals.takeOver(op, Entry.AddItems.class, add.ledger(), callback)
-          && isNew(op, add.ledger(), found.get(), add.born(), callback)) {
+      } else if (!proposals.takeOver(op, Entry.AddItems.class, id, callback)
+          && isNew(op, id, found.get(), add.born(), callback)) {
         operations.put(op, callback);
         payloads.add(add.payloads().get(i));
       }
