@@ -826,6 +826,7 @@
               <!-- The edges, where protocols meet sockets, disks and keys; and Subnet, which looks up no name. -->
               <excludes>
                 <exclude>io/kringle/ring/Subnet.class</exclude>
+                <exclude>io/kringle/transport/dns/**</exclude>
                 <exclude>io/kringle/transport/identity/**</exclude>
                 <exclude>io/kringle/transport/tcp/**</exclude>
                 <exclude>io/kringle/*/http/**</exclude>

@@ -124,14 +124,14 @@ final class NodeLifecycleTest {
   void systemPropertiesAndCustomizersApply() {
     String id = "ab".repeat(20);
     System.setProperty("kringle.id", id);
-    KringleBuilderCustomizer http = builder -> builder.http("127.0.0.1:0");
+    KringleBuilderCustomizer name = builder -> builder.name("customized");
     try (ConfigurableApplicationContext context =
         Applications.of()
-            .initializers(beans -> beans.getBeanFactory().registerSingleton("http", http))
+            .initializers(beans -> beans.getBeanFactory().registerSingleton("name", name))
             .run()) {
       Kringle node = context.getBean(Kringle.class);
       assertThat(node.id()).isEqualTo(id);
-      assertThat(node.httpEndpoint()).isPresent();
+      assertThat(node.describe().await().member().name()).isEqualTo("customized");
 
       context.stop();
       assertThatThrownBy(context::start).rootCause().hasMessageContaining("cannot start again");

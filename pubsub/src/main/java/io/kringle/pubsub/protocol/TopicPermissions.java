@@ -5,7 +5,6 @@ import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WORK;
-import static io.kringle.ring.Requirement.from;
 import static io.kringle.ring.Requirement.in;
 import static io.kringle.ring.Requirement.ring;
 import static io.kringle.ring.Requirement.rule;
@@ -43,7 +42,7 @@ public final class TopicPermissions {
   }
 
   private static Requirement broadcast(Peer origin, MessageId id) {
-    return from(origin).and(from(id.publisher())).and(ring(PUBLISH));
+    return Requirement.from(origin).and(Requirement.from(id.publisher())).and(ring(PUBLISH));
   }
 
   private static void subscriptions(Schema schema) {
@@ -59,11 +58,11 @@ public final class TopicPermissions {
         .allowFromClients(TreeMessage.TakenOver.class, notice -> topic(notice.topic(), WORK))
         .allowFromClients(
             GroupMessage.MemberReport.class,
-            report -> from(report.node()).and(topic(report.name().topic(), WORK)));
+            report -> Requirement.from(report.node()).and(topic(report.name().topic(), WORK)));
   }
 
   private static Requirement join(TreeMessage.JoinTree join) {
-    return from(join.child()).and(topic(join.topic(), READ, WORK));
+    return Requirement.from(join.child()).and(topic(join.topic(), READ, WORK));
   }
 
   private static void anycasts(Schema schema) {
@@ -78,7 +77,7 @@ public final class TopicPermissions {
         .allowFromClients(
             TreeMessage.ProbeResponse.class,
             probed ->
-                from(probed.node())
+                Requirement.from(probed.node())
                     .and(rule("without children", sender -> probed.children().isEmpty()))
                     .and(topic(probed.topic(), WORK)))
         .allowFromClients(TreeMessage.Accepted.class, accepted -> topic(accepted.topic(), WORK))
@@ -87,7 +86,7 @@ public final class TopicPermissions {
 
   /** An offer with the id of another node's anycast would get the reply to that. */
   private static Requirement offer(TreeMessage.Offer offer) {
-    return from(offer.id().publisher()).and(topic(offer.topic(), PUBLISH));
+    return Requirement.from(offer.id().publisher()).and(topic(offer.topic(), PUBLISH));
   }
 
   private static void index(Schema schema) {

@@ -2,7 +2,6 @@ package io.kringle.blobs.protocol;
 
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
-import static io.kringle.ring.Requirement.from;
 import static io.kringle.ring.Requirement.key;
 import static io.kringle.ring.Requirement.ring;
 
@@ -48,12 +47,12 @@ public final class BlobPermissions {
         .allowFromClients(BlobMessage.Lookup.class, BlobPermissions::lookup)
         .allowFromClients(
             BlobMessage.MoveName.class,
-            move -> CATALOG.and(from(move.origin())).and(key(move.name(), WRITE)))
+            move -> CATALOG.and(Requirement.from(move.origin())).and(key(move.name(), WRITE)))
         .allowFromClients(BlobMessage.ListBlobs.class, list -> CATALOG.and(ring(READ)))
         .allowFromClients(BlobMessage.Delete.class, delete -> CATALOG.and(ring(WRITE)))
         .allowFromClients(
             BlobMessage.Report.class,
-            report -> CATALOG.and(from(report.node())).and(someName(READ, WRITE)))
+            report -> CATALOG.and(Requirement.from(report.node())).and(someName(READ, WRITE)))
         .allowFromClients(BlobMessage.Announce.class, announce -> someName(READ, WRITE))
         .allowFromClients(BlobMessage.ListPeers.class, list -> someName(READ))
         .allowFromClients(BlobMessage.Inspect.class, inspect -> someName(READ))
@@ -61,14 +60,14 @@ public final class BlobPermissions {
   }
 
   private static Requirement put(BlobMessage.Put put) {
-    return CATALOG.and(from(put.origin())).and(key(put.name().orElse(""), WRITE));
+    return CATALOG.and(Requirement.from(put.origin())).and(key(put.name().orElse(""), WRITE));
   }
 
   /** A writer may look up what a put returns too, as a push must. A manifest is for readers. */
   private static Requirement lookup(BlobMessage.Lookup lookup) {
     Role[] roles = lookup.wantsManifest() ? new Role[] {READ} : new Role[] {READ, WRITE};
     return CATALOG
-        .and(from(lookup.origin()))
+        .and(Requirement.from(lookup.origin()))
         .and(BlobId.isValid(lookup.blob()) ? someName(roles) : key(lookup.blob(), roles));
   }
 

@@ -67,7 +67,7 @@ final class ScenarioRunnerTest {
     "join x, a node is called a to o",
     "crash a a, a is down",
     "restart a, a is up",
-    "trace Vote, there is no message Vote",
+    "trace Shout, there is no message Shout",
     "trace RequestVote(epoch), RequestVote has no field epoch",
     "advance soon, cannot be parsed to a Duration",
     "ring many seed=1, many",
