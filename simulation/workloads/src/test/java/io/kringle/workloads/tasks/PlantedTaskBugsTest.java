@@ -31,7 +31,7 @@ class PlantedTaskBugsTest {
   @ParameterizedTest
   @CsvSource({
     "HANDED_OUT_TOO_EARLY, 74",
-    "OUTCOME_WITHOUT_TOKEN, 529",
+    "OUTCOME_WITHOUT_TOKEN, 552",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, 2",
     "LINES_NOT_REBUILT, 5",
     "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 13",
