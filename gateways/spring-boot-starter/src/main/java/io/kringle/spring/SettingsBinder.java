@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,9 @@ final class SettingsBinder {
           StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
           StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
 
+  /** Finds an access token or a private key. */
+  private static final Pattern SECRET = Pattern.compile("kringle_\\p{XDigit}+_|PRIVATE KEY");
+
   private final Environment environment;
   private final List<SettingDescription> settings = SettingDescription.all();
 
@@ -56,6 +60,7 @@ final class SettingsBinder {
    * Returns the settings that the environment defines, by their name below {@code kringle}.
    *
    * @throws InvalidConfigurationPropertyValueException if a property is not a setting
+   * @throws IllegalArgumentException instead, if its value is a secret
    * @throws MissingArtifactException if it is a setting of an absent module
    */
   Map<String, Object> bind() {
@@ -152,10 +157,13 @@ final class SettingsBinder {
       hint.ifPresent(question -> LOG.warn("Ignoring unknown property {}; {}", name, question));
     } else {
       ConfigurationProperty property = source.getConfigurationProperty(name);
-      throw new InvalidConfigurationPropertyValueException(
-          name.toString(),
-          property == null ? null : property.getValue(),
-          "Kringle has no such setting; " + hint.orElse("see docs/configuration.md"));
+      Object value = property == null ? null : property.getValue();
+      String reason = "Kringle has no such setting; " + hint.orElse("see docs/configuration.md");
+      if (SECRET.matcher(String.valueOf(value)).find()) {
+        // Spring reports the other exception with the value, which it looks up itself.
+        throw new IllegalArgumentException("Property " + name + " is invalid: " + reason);
+      }
+      throw new InvalidConfigurationPropertyValueException(name.toString(), value, reason);
     }
   }
 }

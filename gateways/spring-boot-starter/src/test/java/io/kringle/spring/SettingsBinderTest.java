@@ -85,6 +85,16 @@ final class SettingsBinderTest {
   }
 
   @Test
+  void aTokenInAnUnknownPropertyIsNotQuoted() {
+    Map<String, Object> typo = Map.of("kringle.tokn", "kringle_0123456789abcdef_c2VjcmV0");
+
+    assertThatThrownBy(() -> bind(typo, Map.of()))
+        .isNotInstanceOf(InvalidConfigurationPropertyValueException.class)
+        .hasMessageContainingAll("kringle.tokn", "did you mean kringle.token?")
+        .hasMessageNotContaining("c2VjcmV0");
+  }
+
+  @Test
   void aPropertyOfAnAbsentModuleNamesItsArtifact() {
     assertThatThrownBy(() -> bind(Map.of("kringle.webrtc.iceServers[0]", "stun:a"), Map.of()))
         .hasMessageContaining("add the dependency io.kringle:kringle-webrtc:");

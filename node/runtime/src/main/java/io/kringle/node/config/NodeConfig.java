@@ -106,11 +106,12 @@ public record NodeConfig(
           "the storage engine %s (kringle.store.engine) needs a directory: set kringle.data"
               .formatted(storage.engine().orElseThrow()));
     }
-    require(
-        client || security.issuers().isEmpty() || security.certificate().isPresent(),
-        "security.certificate",
-        "must be set together with key and issuers, unless the node is a client",
-        "");
+    if (!client && security.issuers().isPresent() && security.certificate().isEmpty()) {
+      throw new IllegalArgumentException(
+          "kringle.security.issuers is set on a member without a certificate: to use an access"
+              + " token, set kringle.client (--client); to use your own authority, also set"
+              + " kringle.security.certificate and kringle.security.key");
+    }
     advertise.ifPresent(endpoint -> requireReachable("advertise", endpoint));
     seeds.forEach(endpoint -> requireReachable("seeds", endpoint));
   }

@@ -93,10 +93,31 @@ public final class NodeSettings {
         all =
             merged.withFallback(clientDefaults(all, application)).withFallback(defaults).resolve();
       }
+      for (String name : known.names()) {
+        rejectMisplacedSecret(name, all.getValue(name));
+      }
       return new NodeSettings(known, all);
     } catch (ConfigException invalid) {
       String firstLine = String.valueOf(invalid.getMessage()).lines().findFirst().orElse("");
       throw new IllegalArgumentException(firstLine, invalid);
+    }
+  }
+
+  /** The error about a missing file would quote its name, and so put the secret into the log. */
+  private static void rejectMisplacedSecret(String name, ConfigValue value) {
+    String text = String.valueOf(value.unwrapped());
+    String setting = KnownSettings.ROOT + "." + name + " in ";
+    if (text.contains("-----BEGIN ")) {
+      throw new IllegalArgumentException(
+          setting
+              + KnownSettings.where(value)
+              + " contains a key or certificate: save it in a file, and give the file's name");
+    }
+    if (name.startsWith("security.") && !Tokens.redact(text).equals(text)) {
+      throw new IllegalArgumentException(
+          setting
+              + KnownSettings.where(value)
+              + " contains an access token, which belongs in kringle.token");
     }
   }
 

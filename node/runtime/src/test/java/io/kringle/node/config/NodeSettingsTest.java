@@ -65,6 +65,24 @@ class NodeSettingsTest {
   }
 
   @Test
+  void aSecretInPlaceOfAFileNameIsRejectedWithoutBeingQuoted() {
+    String pem = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n";
+    String token = "kringle_0123456789abcdef_c2VjcmV0";
+
+    for (String secret : new String[] {pem, token}) {
+      assertThatThrownBy(() -> read(Map.of("KRINGLE_SECURITY_CREDENTIAL", secret)))
+          .hasMessageContainingAll("kringle.security.credential", "KRINGLE_SECURITY_CREDENTIAL")
+          .hasMessageNotContaining("c2VjcmV0");
+    }
+  }
+
+  @Test
+  void theSettingsOfAClientOnAMemberNameTheMissingSetting() {
+    assertThatThrownBy(() -> read(Map.of("KRINGLE_SECURITY_ISSUERS", "ring.crt")))
+        .hasMessageContaining("set kringle.client");
+  }
+
+  @Test
   void sourcesOverrideEachOtherInPrecedenceOrder() throws IOException {
     Path file =
         write(
