@@ -87,7 +87,7 @@ public record Grant(
   public Optional<String> ringDenial(Role role) {
     boolean isUnrestricted = keys.contains("") && topics.contains("");
     String reason =
-        "this route needs a token with access to all keys and topics, but the token '"
+        "this operation needs a token with access to all keys and topics, but the token '"
             + name
             + "' is restricted to certain prefixes";
     return denial(role).or(() -> isUnrestricted ? Optional.empty() : Optional.of(reason));

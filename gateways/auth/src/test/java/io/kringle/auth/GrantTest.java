@@ -53,8 +53,8 @@ class GrantTest {
     assertThat(some.topicDenial(Role.WORK, "ab")).isEmpty();
     assertThat(some.ringDenial(Role.ADMIN))
         .contains(
-            "this route needs a token with access to all keys and topics, but the token 'some' is"
-                + " restricted to certain prefixes");
+            "this operation needs a token with access to all keys and topics, but the token 'some'"
+                + " is restricted to certain prefixes");
     assertThat(all.ringDenial(Role.ADMIN)).isEmpty();
   }
 }
