@@ -118,6 +118,15 @@ final class GuardedRing implements AutoCloseable {
     return get(ring.joined(ring.addClient(grant)));
   }
 
+  /** Changes the permissions of a client, as the replacement of its token does. */
+  void setGrant(Kringle client, Grant grant) {
+    simulation.setGrant(Id.ofHex(client.id()), grant);
+  }
+
+  void run(Duration time) {
+    simulation.run(time);
+  }
+
   <T> T get(CompletionStage<T> stage) {
     return ring.get(stage, LIMIT);
   }

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.common.Invariant;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -61,7 +62,7 @@ public final class Children {
         .filter(peer -> peer.isClient() && mayAccept(peer));
   }
 
-  /** The topic was checked when the child joined. */
+  /** The topic is checked when the child joins, and by {@link #dropDenied}. */
   private boolean mayAccept(Peer child) {
     return !child.isClient() || context.world().links().grant(child).has(Role.WORK);
   }
@@ -106,6 +107,22 @@ public final class Children {
         .values()
         .removeIf(
             child -> now - child.lastSeen > limit || context.ring().isFailed(child.peer.id()));
+  }
+
+  /**
+   * Dismisses the clients that have replaced their token by one that does not permit the topic. A
+   * client without a connection receives nothing, and is checked when it is back.
+   */
+  void dropDenied(String topic) {
+    for (Peer child : peers()) {
+      Grant grant = context.world().links().grant(child);
+      Optional<String> denial =
+          grant.topicDenial(grant.has(Role.WORK) ? Role.WORK : Role.READ, topic);
+      if (child.isClient() && denial.isPresent() && !grant.equals(Grant.NOTHING)) {
+        children.remove(child.id());
+        context.world().send(child, new TreeMessage.JoinDenied(topic, denial.get()));
+      }
+    }
   }
 
   /** Returns the children to which an anycast may go. */

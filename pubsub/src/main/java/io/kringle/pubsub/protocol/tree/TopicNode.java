@@ -282,6 +282,7 @@ public final class TopicNode {
   void tick() {
     log.history().age();
     children.dropLost();
+    children.dropDenied(name);
     if (!isRoot && isUnneeded()) {
       up.leave();
       return;
