@@ -1,0 +1,54 @@
+package io.kringle;
+
+import static io.kringle.Bounds.assertRefused;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class JacksonCodecTest {
+  private final JacksonCodec codec = JacksonCodec.of(new ObjectMapper());
+
+  record Named(String name) {}
+
+  static class Animal {
+    public int legs = 4;
+  }
+
+  static final class Dog extends Animal {
+    public boolean barks = true;
+  }
+
+  @Test
+  void aTypeTokenKeepsTheTypeOfElements() throws IOException {
+    Type type = new TypeToken<List<Named>>() {}.type();
+    List<Named> value = List.of(new Named("a"));
+
+    assertThat(codec.decode(codec.encode(value, type), type)).isEqualTo(value);
+    assertThat(codec.contentType()).contains("application/json");
+  }
+
+  @Test
+  void aValueOfASubclassIsWrittenWithAllItsFields() throws IOException {
+    assertThat(codec.encode(new Dog(), Animal.class)).asString(UTF_8).contains("legs", "barks");
+  }
+
+  @Test
+  void unknownFieldsAreIgnored() throws IOException {
+    assertThat(codec.decode("{\"name\":\"a\",\"age\":1}".getBytes(UTF_8), Named.class))
+        .isEqualTo(new Named("a"));
+  }
+
+  @Test
+  <T> void aTypeTokenRefusesTypeVariablesAtAnyDepth() {
+    assertRefused("concrete type", () -> new TypeToken<T>() {}.type());
+    assertRefused("concrete type", () -> new TypeToken<List<List<T>>>() {}.type());
+    assertRefused("concrete type", () -> new TypeToken<T[]>() {}.type());
+    assertThat(new TypeToken<List<String>[]>() {}.type().getTypeName())
+        .isEqualTo("java.util.List<java.lang.String>[]");
+  }
+}
