@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Waits between attempts. */
@@ -34,5 +35,22 @@ class BackOffTest {
   void rejectsNegativeDelayOrLimitBelowInitialDelay() {
     assertThatIllegalArgumentException().isThrownBy(() -> backOff(2, 1));
     assertThatIllegalArgumentException().isThrownBy(() -> backOff(-1, 1));
+  }
+
+  @Test
+  void aDelayGrowsByItsFactorUpToTheMaximum() {
+    Duration max = Duration.ofSeconds(10);
+
+    assertThat(BackOff.grow(Duration.ofSeconds(3), 3, max)).hasSeconds(9);
+    assertThat(BackOff.grow(Duration.ofSeconds(4), 3, max)).isEqualTo(max);
+  }
+
+  @Test
+  void jitterSpreadsADelayAroundItsMean() {
+    SplittableRandom seeded = new SplittableRandom(1);
+
+    assertThat(
+            Stream.generate(() -> BackOff.jitter(Duration.ofNanos(4), seeded).toNanos()).limit(100))
+        .containsOnly(2L, 3L, 4L, 5L);
   }
 }

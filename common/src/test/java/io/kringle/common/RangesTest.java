@@ -1,6 +1,7 @@
 package io.kringle.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
@@ -39,5 +40,12 @@ final class RangesTest {
     assertThatThrownBy(check::run)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(message);
+  }
+
+  @Test
+  void aTextMayHaveExactlyTheMaximumLength() {
+    assertThatCode(() -> Ranges.length("name", "abc", 3)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> Ranges.length("name", "abcd", 3))
+        .hasMessage("the length of name must be at most 3, was 4");
   }
 }

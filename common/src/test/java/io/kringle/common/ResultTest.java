@@ -25,4 +25,27 @@ final class ResultTest {
     assertThat(outcomes).containsExactly(FAILED);
     assertThat(FAILED.isOk()).isFalse();
   }
+
+  @Test
+  void allHasEveryValueOrTheFirstFailure() {
+    Failure first = Failure.of(Failure.Kind.TIMEOUT, "first");
+
+    assertThat(Result.all(List.of(Result.ok(1), Result.ok(2)))).isEqualTo(Result.ok(List.of(1, 2)));
+    assertThat(
+            Result.all(
+                List.of(
+                    Result.ok(1),
+                    Result.failed(first),
+                    Result.failed(Failure.Kind.CLOSED, "second"))))
+        .isEqualTo(Result.failed(first));
+  }
+
+  @Test
+  void onlyAMissingPermissionIsADenial() {
+    Failure denied = Failure.of(Failure.Kind.PERMISSION_DENIED, "no");
+
+    assertThat(Result.failed(denied).denial()).contains(denied);
+    assertThat(Result.failed(Failure.Kind.REFUSED, "no").denial()).isEmpty();
+    assertThat(Result.ok(1).denial()).isEmpty();
+  }
 }

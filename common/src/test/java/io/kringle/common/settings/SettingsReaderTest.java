@@ -48,4 +48,27 @@ public final class SettingsReaderTest {
     assertThatThrownBy(() -> read("limits.retries = 0"))
         .hasMessage("kringle.store.limits.retries must be at least 1, was 0");
   }
+
+  public record Scalars(double share, boolean enabled, String name, long cacheBytes) {}
+
+  @Test
+  void scalarsAreReadWithTheTypeOfTheirComponent() {
+    SettingsReader reader =
+        new SettingsReader(
+            ConfigFactory.parseString("share = 0.5, enabled = on, name = a, cache = 8 GiB"));
+
+    assertThat(reader.read("", Scalars.class)).isEqualTo(new Scalars(0.5, true, "a", 8L << 30));
+  }
+
+  @Test
+  void aComponentWithoutSettingOrDefaultIsNamed() {
+    assertThatThrownBy(() -> new SettingsReader(ConfigFactory.empty()).read("", Scalars.class))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageEndingWith("Scalars.share");
+  }
+
+  @Test
+  void componentsThatAreNotSettingsTakeTheGivenValuesInOrder() {
+    assertThat(SettingsReader.defaults("absent.", Limits.class, 1, 2)).isEqualTo(new Limits(1, 2));
+  }
 }

@@ -1,9 +1,7 @@
-package io.kringle.auth;
+package io.kringle.common.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.common.access.Grant;
-import io.kringle.common.access.Role;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,5 +54,35 @@ class GrantTest {
             "this operation needs a token with access to all keys and topics, but the token 'some'"
                 + " is restricted to certain prefixes");
     assertThat(all.ringDenial(Role.ADMIN)).isEmpty();
+  }
+
+  @Test
+  void noGrantPermitsInternalKeys() {
+    assertThat(Grant.OPEN.keyDenial(Role.READ, ".kringle/tokens")).isPresent();
+    assertThat(Grant.OPEN.keyDenial(Role.READ, ".kringles")).isEmpty();
+  }
+
+  @Test
+  void deadLettersNeedThePermissionOfTheirSourceTopic() {
+    Grant orders =
+        new Grant("1", "o", EnumSet.of(Role.READ), List.of(), List.of("orders"), Optional.empty());
+
+    assertThat(orders.topicDenial(Role.READ, "dead-letters/g/orders")).isEmpty();
+    assertThat(orders.topicDenial(Role.READ, "dead-letters/h/dead-letters/g/orders")).isEmpty();
+    assertThat(orders.topicDenial(Role.READ, "dead-letters/orders/wages")).isPresent();
+    assertThat(orders.topicDenial(Role.READ, "dead-letters/orders")).isPresent();
+    assertThat(orders.nameDenial(Role.READ, "dead-letters/g/orders")).isPresent();
+  }
+
+  @Test
+  void aDenialAbbreviatesALongKey() {
+    assertThat(shop.keyDenial(Role.READ, "x".repeat(41)).orElseThrow())
+        .endsWith("not '" + "x".repeat(40) + "…'");
+  }
+
+  @Test
+  void rolesAreNamedInLowerCase() {
+    assertThat(Role.of("publish")).contains(Role.PUBLISH);
+    assertThat(Role.of("PUBLISH")).isEmpty();
   }
 }
