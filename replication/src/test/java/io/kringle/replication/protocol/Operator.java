@@ -1,0 +1,167 @@
+package io.kringle.replication.protocol;
+
+import static io.kringle.replication.protocol.Outcomes.valueOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.replication.Backups;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.BackupMessage.Content;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import io.kringle.spi.BackupService.Page;
+import io.kringle.spi.RestorePlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Takes and restores backups through one node of a cluster, as the command line does. */
+record Operator(Cluster cluster) {
+  static final RestorePlan PLAN = RestorePlan.skipping(16, 1, 0, 0);
+
+  static Operator ofRing(int nodes) {
+    return ofRing(nodes, ReplicationConfig.DEFAULT);
+  }
+
+  static Operator ofRing(int nodes, ReplicationConfig config) {
+    return grown(new Cluster(nodes, config), nodes);
+  }
+
+  /** Returns a ring of one node whose operation ids differ from those of {@link #ofRing}. */
+  static Operator ofUnrelatedNode() {
+    return grown(new Cluster(100), 1);
+  }
+
+  private static Operator grown(Cluster cluster, int nodes) {
+    Operator operator = new Operator(cluster);
+    operator.cluster.grow(nodes);
+    operator.settle();
+    return operator;
+  }
+
+  void settle() {
+    assertThat(cluster.settles(Duration.ofMinutes(2))).as(cluster::describe).isTrue();
+  }
+
+  Cluster.Node node() {
+    return cluster.live().get(0);
+  }
+
+  Backups backups() {
+    return node().replication.backups();
+  }
+
+  Result<Page> read(Optional<String> cursor, Arc... skipped) {
+    return node().call(done -> backups().read(cursor, List.of(skipped), done));
+  }
+
+  List<Page> backup(Arc... skipped) {
+    return follow(cursor -> read(cursor, skipped));
+  }
+
+  static List<Page> follow(Function<Optional<String>, Result<Page>> reader) {
+    List<Page> pages = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      Page page = valueOf(reader.apply(cursor));
+      pages.add(page);
+      assertThat(pages.size()).isLessThan(50);
+      cursor = page.next();
+    } while (cursor.isPresent());
+    return pages;
+  }
+
+  static List<Row> rows(List<Page> pages) {
+    Codec codec = Cluster.codec();
+    return pages.stream()
+        .filter(page -> !page.missing())
+        .flatMap(
+            page -> valueOf(BackupRows.decode(codec, Bytes.of(page.content()))).rows().stream())
+        .toList();
+  }
+
+  static List<String> keys(List<Page> pages) {
+    return rows(pages).stream().map(Row::key).toList();
+  }
+
+  static Arc range(Page page) {
+    return new Arc(Id.ofHex(page.from()), Id.ofHex(page.to()));
+  }
+
+  Result<Boolean> begin(RestorePlan plan) {
+    return node().call(done -> backups().begin(plan, done));
+  }
+
+  Result<Boolean> finish(RestorePlan plan) {
+    return node().call(done -> backups().finish(plan, done));
+  }
+
+  Result<Integer> write(Optional<String> prefix, byte[] content) {
+    return node().call(done -> backups().write(PLAN, prefix, Bytes.of(content), done));
+  }
+
+  Result<Integer> write(List<Row> rows) {
+    return write(Optional.empty(), Cluster.codec().encode(new Content(0, 0, 0, 0, rows)));
+  }
+
+  /** Writes all pages, and returns the number of records. */
+  int writeAll(Optional<String> prefix, List<Page> pages) {
+    return pages.stream()
+        .filter(page -> !page.missing())
+        .mapToInt(page -> valueOf(write(prefix, page.content())))
+        .sum();
+  }
+
+  int restore(List<Page> pages) {
+    assertThat(begin(PLAN)).isEqualTo(Result.ok(true));
+    int records = writeAll(Optional.empty(), pages);
+    valueOf(finish(PLAN));
+    return records;
+  }
+
+  /** Stores records whose values are their keys, and returns the keys. */
+  List<String> fill(int count) {
+    List<String> keys = IntStream.range(0, count).mapToObj(i -> "key " + i).toList();
+    keys.forEach(key -> valueOf(node().put(key, key)));
+    return keys;
+  }
+
+  Result<WriteOutcome> apply(Write write) {
+    return node().call(done -> node().replication.records().write(write, Cluster.TIMEOUT, done));
+  }
+
+  void putExpiring(String key, Duration timeToLive) {
+    Optional<Bytes> value = Optional.of(Bytes.utf8(key));
+    valueOf(apply(new Write(key, WriteCondition.NONE, value, Optional.of(timeToLive))));
+  }
+
+  Versioned get(String key) {
+    return valueOf(node().get(key));
+  }
+
+  long append(LedgerName ledger, String payload) {
+    Ledgers ledgers = node().replication.ledgers();
+    Result<Ledgers.Appended> appended =
+        node().call(done -> ledgers.append(ledger, Bytes.utf8(payload), Cluster.TIMEOUT, done));
+    return valueOf(appended).sequence();
+  }
+
+  Ledgers.Page read(LedgerName ledger) {
+    Ledgers ledgers = node().replication.ledgers();
+    return valueOf(
+        node().<Ledgers.Page>call(done -> ledgers.read(ledger, 0, Cluster.TIMEOUT, done)));
+  }
+}
