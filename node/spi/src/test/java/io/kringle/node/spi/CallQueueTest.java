@@ -156,4 +156,62 @@ final class CallQueueTest {
             }),
         Kind.INVALID);
   }
+
+  @Test
+  void aLongQueueEntersInSeveralStepsSoThatOtherStepsGetATurn() {
+    for (int i = 0; i < 300; i++) {
+      calls.<String>cleanUp((stack, done) -> entered.add(done));
+    }
+
+    steps.remove().run(STACK);
+    assertThat(entered).hasSize(256);
+    runSteps();
+    assertThat(entered).hasSize(300);
+  }
+
+  @Test
+  void aTaskForAReplacedStackIsDropped() {
+    ProtocolStack replaced =
+        (ProtocolStack)
+            Proxy.newProxyInstance(
+                ProtocolStack.class.getClassLoader(),
+                new Class<?>[] {ProtocolStack.class},
+                InvocationHandler::invokeDefault);
+    List<String> run = new ArrayList<>();
+
+    calls.enter(replaced, () -> run.add("replaced"));
+    calls.enter(STACK, () -> run.add("current"));
+    runSteps();
+
+    assertThat(run).containsExactly("current");
+  }
+
+  @Test
+  void holdingLetsCallsInProgressFinishAndKeepsLaterOnesForTheNextInstance() {
+    KringleFuture<String> running = ask();
+    runSteps();
+
+    calls.hold();
+    KringleFuture<String> later = calls.read(stack -> "answered");
+    entered.get(0).accept(Result.ok("finished"));
+    runSteps();
+    assertThat(valueOf(running)).isEqualTo("finished");
+    assertThat(valueOf(later)).isEqualTo("incomplete");
+
+    connect();
+    runSteps();
+    assertThat(valueOf(later)).isEqualTo("answered");
+  }
+
+  @Test
+  void callsFailWithTheReasonOfTheClose() {
+    KringleFuture<String> running = ask();
+    runSteps();
+
+    calls.close("disk full");
+
+    assertThatThrownBy(() -> valueOf(running))
+        .hasRootCauseMessage("the node was closed during the call: disk full");
+    assertThatThrownBy(() -> valueOf(ask())).hasRootCauseMessage("the node is closed: disk full");
+  }
 }

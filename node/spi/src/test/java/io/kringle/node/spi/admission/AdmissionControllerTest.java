@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -352,5 +353,53 @@ class AdmissionControllerTest {
         .containsEntry("memory", (double) (1L << 29))
         .containsEntry("gpu", 1.0)
         .containsEntry("licence", 5.0);
+  }
+
+  @Test
+  void aCancelledWaitLeavesTheQueueAndTakesNoResources() {
+    List<ResourceRequest> cpu = List.of(ResourceRequest.cpu(1));
+    CompletableFuture<Runnable> first = admission.await("tasks", cpu, 1);
+    CompletableFuture<Runnable> large =
+        admission.await("tasks", List.of(ResourceRequest.cpu(2)), 1);
+    CompletableFuture<Runnable> small = admission.await("tasks", cpu, 1);
+    assertThat(first).isCompleted();
+    assertThat(small).isNotDone();
+
+    large.cancel(false);
+
+    assertThat(small).isCompleted();
+    first.join().run();
+    assertThat(admission.used("cpu")).isEqualTo(1);
+  }
+
+  @Test
+  void theScarcestResourceDecidesHowManyTasksFit() {
+    assertThat(
+            admission.fitting(List.of(ResourceRequest.cpu(0.1), ResourceRequest.of("gpu", 0.25))))
+        .isEqualTo(4);
+    assertThatThrownBy(() -> admission.fitting(List.of(ResourceRequest.cpu(3))))
+        .hasMessageStartingWith("a single task needs more of the resource 'cpu'");
+  }
+
+  @Test
+  void aRequestThatWasDelayedTooLongToFinishIsRefusedByABusyService() {
+    enter(0, 1);
+    enter(1, 1);
+    endOne();
+
+    admission.enter(
+        new AdmissionController.Request(
+            "resize",
+            List.of(),
+            1,
+            1,
+            999,
+            Integer.MAX_VALUE,
+            false,
+            permit -> begun.add(2),
+            refusal -> refusals.put(2, refusal)));
+
+    assertThat(begun).containsExactly(0, 1);
+    assertThat(refusals.get(2).reason()).startsWith("it was delayed on its way");
   }
 }

@@ -1,0 +1,41 @@
+package io.kringle.node.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Health;
+import io.kringle.RingHealth;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ReportsTest {
+  @Test
+  void aHealthReportKeepsTheSeverityOfEachLine() {
+    HealthReport report = new HealthReport();
+    report.problem("p");
+    report.risk("r");
+    report.lastingRisk("l");
+    report.warning("w");
+
+    assertThat(report.toHealth(false))
+        .isEqualTo(
+            new Health(
+                true, false, List.of("p"), List.of("r", "l" + RingHealth.LASTING), List.of("w")));
+  }
+
+  @Test
+  void metricsHaveAPrefixAndCountTimeInSeconds() {
+    MetricsSnapshot metrics =
+        new MetricsSnapshot()
+            .counter("sent", 2)
+            .counter("busy", Duration.ofMillis(1_500))
+            .gauge("open", 3)
+            .series("lag", 4, "topic", "a");
+
+    assertThat(metrics.counters()).isEqualTo(Map.of("kringle.sent", 2.0, "kringle.busy", 1.5));
+    assertThat(metrics.gauges()).isEqualTo(Map.of("kringle.open", 3.0));
+    assertThat(metrics.labelled())
+        .isEqualTo(Map.of(new MetricsSnapshot.Series("kringle.lag", List.of("topic", "a")), 4.0));
+  }
+}

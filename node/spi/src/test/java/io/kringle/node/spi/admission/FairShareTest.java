@@ -1,0 +1,53 @@
+package io.kringle.node.spi.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class FairShareTest {
+  private final FairShare share = new FairShare(8, 1_000);
+
+  private int takeAll(String user, long bytes) {
+    int taken = 0;
+    while (taken < 100 && share.tryTake(user, bytes)) {
+      taken++;
+    }
+    return taken;
+  }
+
+  @Test
+  void eachUserGetsHalfOfTheRemainingRequests() {
+    assertThat(Stream.of("a", "b", "c", "d", "e").map(user -> takeAll(user, 1)))
+        .containsExactly(4, 2, 1, 1, 0);
+    assertThat(share.requests()).isEqualTo(8);
+    assertThat(share.describe("b"))
+        .startsWith("8 requests of 8 bytes are in flight, 2 of them to 'b'");
+  }
+
+  @Test
+  void bytesAreSharedLikeRequests() {
+    assertThat(takeAll("a", 300)).isEqualTo(2);
+    assertThat(share.tryTake("b", 401)).isFalse();
+    assertThat(share.tryTake("b", 400)).isTrue();
+  }
+
+  @Test
+  void anOversizedRequestIsAdmittedOnlyAlone() {
+    assertThat(takeAll("a", 5_000)).isEqualTo(1);
+    assertThat(share.tryTake("b", 1)).isFalse();
+  }
+
+  @Test
+  void releasedRequestsRestoreTheShareOfTheirUser() {
+    assertThat(takeAll("a", 100)).isEqualTo(4);
+
+    share.release("a", 100);
+    assertThat(takeAll("a", 100)).isEqualTo(1);
+
+    IntStream.range(0, 4).forEach(i -> share.release("a", 100));
+    assertThat(share.requests()).isZero();
+    assertThat(takeAll("a", 100)).isEqualTo(4);
+  }
+}
