@@ -1,0 +1,109 @@
+package io.kringle.node.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Health;
+import io.kringle.Kringle;
+import io.kringle.NodeInfo;
+import io.kringle.RecoveryConsent;
+import io.kringle.RingHealth;
+import io.kringle.node.VirtualRing;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The health of a node names what its ring has lost. */
+final class MemberHealthTest {
+  private static Health health(VirtualRing ring, int node) {
+    return ring.get(ring.node(node).health());
+  }
+
+  @Test
+  void aCompleteRingHasNoFindings() {
+    assertThat(health(new VirtualRing(3), 0))
+        .isEqualTo(new Health(true, true, List.of(), List.of(), List.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 3, only one replica, run at least three nodes",
+    "2, 3, only two replicas, run at least three nodes",
+    "2, 2, only two replicas, set kringle.replicas to 3"
+  })
+  void fewerThanThreeReplicasAreALastingRisk(
+      int members, int replicas, String risk, String remedy) {
+    Health health = health(new VirtualRing(members, Map.of("replicas", replicas)), 0);
+
+    assertThat(health.isReady()).isTrue();
+    assertThat(health.risks())
+        .singleElement()
+        .asString()
+        .contains(risk, remedy, RingHealth.LASTING);
+  }
+
+  @Test
+  void fewerReplicasThanConfiguredAreAWarning() {
+    assertThat(health(new VirtualRing(3, Map.of("replicas", 5)), 0).warnings())
+        .containsExactly("keys have 3 replicas, but kringle.replicas is 5: add nodes");
+  }
+
+  @Test
+  void theSurvivorsOfOneFailureAreReadyAndWarn() {
+    VirtualRing ring = new VirtualRing(3);
+    ring.crash(2);
+    ring.run(60);
+
+    Health health = health(ring, 0);
+    assertThat(health.isReady()).isTrue();
+    assertThat(health.problems()).isEmpty();
+    assertThat(health.risks()).containsExactly("replicas are missing or catching up");
+    assertThat(health.warnings())
+        .satisfiesExactly(
+            line -> assertThat(line).endsWith(ring.node(2).endpoint() + " is dead"),
+            line ->
+                assertThat(line).matches("(\\d+) of the \\1 arcs on this node are degraded: .*"));
+  }
+
+  @Test
+  void aNodeWithoutAMajorityIsNotReadyUntilItsArcsAreRecovered() {
+    VirtualRing ring = new VirtualRing(2);
+    Kringle node = ring.node(0);
+    ring.crash(1);
+    ring.run(120);
+
+    assertThat(health(ring, 0).isReady()).isFalse();
+    assertThat(health(ring, 0).problems())
+        .isNotEmpty()
+        .allSatisfy(
+            line ->
+                assertThat(line)
+                    .contains(
+                        "has had no established leader",
+                        node.endpoint() + " is this node",
+                        ring.node(1).endpoint() + " is unreachable"));
+
+    for (NodeInfo.Replica arc : ring.get(node.describe()).arcs()) {
+      assertThat(ring.get(node.recover(arc.number(), RecoveryConsent.DRY_RUN)).recovered())
+          .isFalse();
+      assertThat(ring.get(node.recover(arc.number(), RecoveryConsent.LOSE_WRITES)).recovered())
+          .isTrue();
+    }
+    ring.run(10);
+    assertThat(health(ring, 0).isReady()).isTrue();
+  }
+
+  @Test
+  void aClientIsReadyOnlyWhileItReachesAMember() {
+    VirtualRing ring = new VirtualRing(1);
+    ring.addClient();
+    assertThat(health(ring, 1).isReady()).isTrue();
+
+    ring.crash(0);
+    ring.run(60);
+
+    assertThat(health(ring, 1).isLive()).isTrue();
+    assertThat(health(ring, 1).isReady()).isFalse();
+  }
+}

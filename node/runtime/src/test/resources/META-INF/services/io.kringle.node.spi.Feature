@@ -1,0 +1,1 @@
+io.kringle.node.StubFeature
