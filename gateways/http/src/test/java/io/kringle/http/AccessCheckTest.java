@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.BYTE_ARRAY;
 
 import io.kringle.KringleException;
-import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.auth.AuthFailureLog;
@@ -20,6 +19,7 @@ import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import java.io.Reader;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -73,19 +73,6 @@ class AccessCheckTest {
         }
       };
 
-  private static Object asKringleFuture(Object stage) {
-    return Proxy.newProxyInstance(
-        KringleFuture.class.getClassLoader(),
-        new Class<?>[] {KringleFuture.class},
-        (proxy, method, arguments) -> {
-          Object result =
-              CompletionStage.class
-                  .getMethod(method.getName(), method.getParameterTypes())
-                  .invoke(stage, arguments);
-          return method.getReturnType().isInterface() ? asKringleFuture(result) : result;
-        });
-  }
-
   private CompletableFuture<Response> put() {
     KringleStore store =
         (KringleStore)
@@ -94,7 +81,7 @@ class AccessCheckTest {
                 new Class<?>[] {KringleStore.class},
                 (proxy, method, arguments) -> {
                   assertThat(method.getName()).isEqualTo("get");
-                  return asKringleFuture(ring);
+                  return Stub.future(ring);
                 });
     AccessCheck access =
         new AccessCheck(

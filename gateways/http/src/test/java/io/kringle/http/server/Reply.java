@@ -1,0 +1,48 @@
+package io.kringle.http.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** A response, as its client would read it. */
+public record Reply(Response response) {
+  public int status() {
+    return response.status();
+  }
+
+  public String text() {
+    return new String(response.body(), UTF_8);
+  }
+
+  public JsonNode json() {
+    try {
+      return new ObjectMapper().readTree(response.body());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public ResponseStream stream() {
+    return response.stream().orElseThrow();
+  }
+
+  /** Sends everything that the stream has now, and returns it. */
+  public String drain() {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    for (var part = stream().next(); part.isPresent(); part = stream().next()) {
+      text.writeBytes(part.get().text());
+      part.get().sent().run();
+    }
+    return text.toString(UTF_8);
+  }
+
+  public void assertProblem(int status, String detail) {
+    assertThat(status()).as(text()).isEqualTo(status);
+    assertThat(json().path("detail").asText()).contains(detail);
+  }
+}
