@@ -158,4 +158,19 @@ final class RollingRestartTest {
               failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.CLOSED));
     }
   }
+
+  @Test
+  void aStopWaitsForAnOwnCallOnlyUntilItIsAnswered() {
+    try (SimulatedRing<Kringle> ring = ring(service -> service).nodes(2).start()) {
+      CompletionStage<byte[]> answer =
+          ring.node(0).services().askId(ring.node(1).id(), "slow", new byte[1], MINUTE);
+      CompletableFuture<Void> stopped = ring.stop(0).toCompletableFuture();
+
+      ring.run(SLOW.minus(TICK));
+      assertThat(stopped).isNotDone();
+      assertThat(ring.get(answer, MINUTE)).hasSize(1);
+      ring.run(Duration.ofSeconds(2));
+      assertThat(stopped).isCompleted();
+    }
+  }
 }
