@@ -10,6 +10,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
 import io.kringle.replication.messages.stored.Receipt;
@@ -277,5 +278,29 @@ class BulkActionsTest {
     fixture.cluster.run(Duration.ofSeconds(1));
 
     assertThat(storedTypes()).containsOnly(QueueItem.Metadata.class, QueueItem.Job.class);
+  }
+
+  private Cluster.Answer<Long> purgeWhoseChangesAreRefused() {
+    add(1_100, i -> TaskOptions.DEFAULT);
+    Cluster.Answer<Long> purge = start(BulkAction.PURGE);
+    fixture.cluster.run(() -> storedTypes().contains(QueueItem.Job.class), QueueFixture.LONG);
+    fixture.cluster.collections.refusals = 1;
+    return purge;
+  }
+
+  @Test
+  void aJobWithoutProgressIsReportedAsStalledAfterTenSeconds() {
+    Cluster.Answer<Long> purge = purgeWhoseChangesAreRefused();
+
+    fixture.cluster.run(Duration.ofSeconds(9));
+    assertThat(purge.isThere()).isFalse();
+    fixture.cluster.run(Duration.ofSeconds(15));
+
+    assertThat(purge.isThere()).isTrue();
+    assertThat(purge.result())
+        .isEqualTo(
+            Result.failed(
+                Failure.Kind.OUTCOME_UNKNOWN,
+                "the operation on queue 'mail' may be incomplete, and can be repeated: not now"));
   }
 }
