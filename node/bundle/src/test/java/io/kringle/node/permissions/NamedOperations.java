@@ -292,7 +292,7 @@ record NamedOperations(Operations table) {
         queue -> queue.enqueueAll(List.of(new TaskRequest<>("task", TaskOptions.DEFAULT))).get(0),
         PUBLISH);
     queue("find", queue -> queue.find(TASK), READ);
-    filled("list", queue -> queue.list(TaskFilter.values()[0], "", 10), READ);
+    filled("list", queue -> queue.list(TaskFilter.OPEN, "", 10), READ);
     queue("cancel", queue -> queue.cancel(TASK), PUBLISH);
     queue("retry", queue -> queue.retry(TASK), PUBLISH);
     queue("removeDead", queue -> queue.removeDead(TASK), PUBLISH);

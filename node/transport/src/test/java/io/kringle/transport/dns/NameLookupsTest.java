@@ -58,7 +58,8 @@ class NameLookupsTest {
             "::1 ring\n\n10.0.0.1\tpod RING # a pod\n10.0.0.2 ring2 # ring\nbroken ring\n");
 
     assertThat(HostsFile.addresses(file, "ring"))
-        .containsExactly(InetAddress.getAllByName("10.0.0.1")[0], InetAddress.getAllByName("::1")[0]);
+        .containsExactly(
+            InetAddress.getAllByName("10.0.0.1")[0], InetAddress.getAllByName("::1")[0]);
   }
 
   @Test
