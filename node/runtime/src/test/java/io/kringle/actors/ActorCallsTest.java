@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** An actor gets the reply to its service call, or the failure without a wrapper. */
 final class ActorCallsTest {
-  private static final KringleException FAILURE =
+  private final KringleException failure =
       new KringleException(KringleException.Kind.TIMEOUT, "too slow");
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "application");
@@ -31,7 +31,8 @@ final class ActorCallsTest {
     system.terminate();
   }
 
-  private static Kringle echoingNode() {
+  @SuppressWarnings("FutureReturnValueIgnored") // The fake returns it to its caller.
+  private Kringle echoingNode() {
     KringleService<?, ?> service =
         Fakes.of(
             KringleService.class,
@@ -40,7 +41,7 @@ final class ActorCallsTest {
                     .follow(
                         arguments[0].equals("good")
                             ? CompletableFuture.completedFuture(arguments[1])
-                            : CompletableFuture.failedFuture(FAILURE)));
+                            : CompletableFuture.failedFuture(failure)));
     KringleServices services = Fakes.of(KringleServices.class, (method, name) -> service);
     return Fakes.of(Kringle.class, (method, none) -> method.equals("services") ? services : null);
   }
@@ -58,7 +59,7 @@ final class ActorCallsTest {
   void aFailedCallIsReportedAndTheNextOneIsServed() {
     ActorRef<ServiceCall> proxy = KringleActors.of(echoingNode(), system).services();
 
-    assertThat(call(proxy, "bad").getError()).isSameAs(FAILURE);
+    assertThat(call(proxy, "bad").getError()).isSameAs(failure);
     assertThat(call(proxy, "good").getValue()).containsExactly(7);
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.replication.protocol;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
@@ -21,7 +20,7 @@ final class BackupTest {
 
   private static Operator ringWithThreePages() {
     Operator ring = Operator.ofRing(1);
-    List.of("a", "b", "c").forEach(key -> valueOf(ring.node().put(key, LARGE)));
+    List.of("a", "b", "c").forEach(key -> Outcomes.valueOf(ring.node().put(key, LARGE)));
     return ring;
   }
 
@@ -39,7 +38,7 @@ final class BackupTest {
   void sectionsCoverTheCircleAndHoldEachLiveRecordOnce() {
     Operator ring = Operator.ofRing(3);
     List<String> keys = ring.fill(20);
-    valueOf(ring.node().delete(keys.get(0)));
+    Outcomes.valueOf(ring.node().delete(keys.get(0)));
 
     List<Page> pages = ring.backup();
 
@@ -70,8 +69,8 @@ final class BackupTest {
   @Test
   void laterPagesComeFromTheSnapshotOfTheFirst() {
     Operator ring = ringWithThreePages();
-    Page first = valueOf(ring.read(Optional.empty()));
-    List.of("a", "b", "c").forEach(key -> valueOf(ring.node().delete(key)));
+    Page first = Outcomes.valueOf(ring.read(Optional.empty()));
+    List.of("a", "b", "c").forEach(key -> Outcomes.valueOf(ring.node().delete(key)));
 
     List<Page> rest = Operator.follow(cursor -> ring.read(cursor.or(first::next)));
 
@@ -87,16 +86,18 @@ final class BackupTest {
   @Test
   void aSectionStartsAgainOnceItsSnapshotHasExpired() {
     Operator ring = ringWithThreePages();
-    Page first = valueOf(ring.read(Optional.empty()));
+    Page first = Outcomes.valueOf(ring.read(Optional.empty()));
     ring.cluster().run(Duration.ofSeconds(50));
-    assertThat(valueOf(ring.read(first.next())).first()).isFalse();
+    assertThat(Outcomes.valueOf(ring.read(first.next())).first()).isFalse();
     ring.cluster().run(Duration.ofSeconds(50));
     assertThat(snapshots(ring)).isOne();
 
     ring.cluster().run(Duration.ofSeconds(11));
 
-    assertThat(valueOf(ring.read(first.next())).first()).isTrue();
-    assertThat(valueOf(ring.read(first.next())).first()).as("not the new snapshot").isTrue();
+    assertThat(Outcomes.valueOf(ring.read(first.next())).first()).isTrue();
+    assertThat(Outcomes.valueOf(ring.read(first.next())).first())
+        .as("not the new snapshot")
+        .isTrue();
     assertThat(snapshots(ring)).isOne();
   }
 
@@ -104,7 +105,7 @@ final class BackupTest {
   void aNodeServesAtMostEightBackups() {
     Operator ring = Operator.ofRing(1);
     for (int i = 0; i < 8; i++) {
-      valueOf(ring.read(Optional.empty()));
+      Outcomes.valueOf(ring.read(Optional.empty()));
     }
 
     assertThat(kindOf(ring.read(Optional.empty()))).isEqualTo(Failure.Kind.OVERLOADED);

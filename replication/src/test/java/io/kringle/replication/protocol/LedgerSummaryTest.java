@@ -1,7 +1,6 @@
 package io.kringle.replication.protocol;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
@@ -23,12 +22,12 @@ final class LedgerSummaryTest {
   private final Ledgers ledgers = ring.node().replication.ledgers();
 
   private Ledgers.Summary describe() {
-    return valueOf(
+    return Outcomes.valueOf(
         ring.node().<Ledgers.Summary>call(done -> ledgers.describe(LEDGER, Cluster.TIMEOUT, done)));
   }
 
   private void trim(long before) {
-    valueOf(
+    Outcomes.valueOf(
         ring.node()
             .<Retention>call(
                 done -> ledgers.trim(LEDGER, before, Retention.DEFAULT, Cluster.TIMEOUT, done)));
@@ -43,7 +42,7 @@ final class LedgerSummaryTest {
     Result<Ledgers.Appended> result =
         ring.node()
             .call(done -> ledgers.append(LEDGER, Optional.of(key), ITEM, Cluster.TIMEOUT, done));
-    return valueOf(result).sequence();
+    return Outcomes.valueOf(result).sequence();
   }
 
   @Test
@@ -75,7 +74,7 @@ final class LedgerSummaryTest {
   @Test
   void anItemWithANumberIsAppendedOnlyAsTheNext() {
     assertThat(kindOf(appendAt(2))).isEqualTo(Failure.Kind.REFUSED);
-    assertThat(valueOf(appendAt(1)).sequence()).isOne();
+    assertThat(Outcomes.valueOf(appendAt(1)).sequence()).isOne();
     assertThat(kindOf(appendAt(1))).isEqualTo(Failure.Kind.REFUSED);
 
     assertThat(describe().last()).isOne();

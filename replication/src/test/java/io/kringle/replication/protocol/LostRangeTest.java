@@ -2,7 +2,6 @@ package io.kringle.replication.protocol;
 
 import static io.kringle.replication.protocol.Outcomes.failureOf;
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
@@ -75,7 +74,7 @@ final class LostRangeTest {
     loseAndDeclareEmpty();
 
     assertThat(ring.get(keys.get(0)).value()).isEmpty();
-    valueOf(ring.node().put(keys.get(0), "new"));
+    Outcomes.valueOf(ring.node().put(keys.get(0), "new"));
     assertThat(ring.get(keys.get(0)).version()).isGreaterThan(128L << 40);
     assertThat(kindOf(declareEmpty())).isEqualTo(Failure.Kind.REFUSED);
   }
@@ -118,7 +117,8 @@ final class LostRangeTest {
     long number = returnLate();
     assertThat(failureOf(leave()).message()).contains("has set data aside");
 
-    valueOf(lost.<Void>call(done -> lost.replication.backups().discardSetAside(number, done)));
+    Outcomes.valueOf(
+        lost.<Void>call(done -> lost.replication.backups().discardSetAside(number, done)));
     assertThat(kindOf(readAside(number, Optional.empty()))).isEqualTo(Failure.Kind.INVALID);
     lost.kill();
     lost.restart();

@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
@@ -76,7 +75,7 @@ record Operator(Cluster cluster) {
     List<Page> pages = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
-      Page page = valueOf(reader.apply(cursor));
+      Page page = Outcomes.valueOf(reader.apply(cursor));
       pages.add(page);
       assertThat(pages.size()).isLessThan(50);
       cursor = page.next();
@@ -89,7 +88,10 @@ record Operator(Cluster cluster) {
     return pages.stream()
         .filter(page -> !page.missing())
         .flatMap(
-            page -> valueOf(BackupRows.decode(codec, Bytes.of(page.content()))).rows().stream())
+            page ->
+                Outcomes.valueOf(BackupRows.decode(codec, Bytes.of(page.content())))
+                    .rows()
+                    .stream())
         .toList();
   }
 
@@ -121,21 +123,21 @@ record Operator(Cluster cluster) {
   int writeAll(Optional<String> prefix, List<Page> pages) {
     return pages.stream()
         .filter(page -> !page.missing())
-        .mapToInt(page -> valueOf(write(prefix, page.content())))
+        .mapToInt(page -> Outcomes.valueOf(write(prefix, page.content())))
         .sum();
   }
 
   int restore(List<Page> pages) {
     assertThat(begin(PLAN)).isEqualTo(Result.ok(true));
     int records = writeAll(Optional.empty(), pages);
-    valueOf(finish(PLAN));
+    Outcomes.valueOf(finish(PLAN));
     return records;
   }
 
   /** Stores records whose values are their keys, and returns the keys. */
   List<String> fill(int count) {
     List<String> keys = IntStream.range(0, count).mapToObj(i -> "key " + i).toList();
-    keys.forEach(key -> valueOf(node().put(key, key)));
+    keys.forEach(key -> Outcomes.valueOf(node().put(key, key)));
     return keys;
   }
 
@@ -145,23 +147,23 @@ record Operator(Cluster cluster) {
 
   void putExpiring(String key, Duration timeToLive) {
     Optional<Bytes> value = Optional.of(Bytes.utf8(key));
-    valueOf(apply(new Write(key, WriteCondition.NONE, value, Optional.of(timeToLive))));
+    Outcomes.valueOf(apply(new Write(key, WriteCondition.NONE, value, Optional.of(timeToLive))));
   }
 
   Versioned get(String key) {
-    return valueOf(node().get(key));
+    return Outcomes.valueOf(node().get(key));
   }
 
   long append(LedgerName ledger, String payload) {
     Ledgers ledgers = node().replication.ledgers();
     Result<Ledgers.Appended> appended =
         node().call(done -> ledgers.append(ledger, Bytes.utf8(payload), Cluster.TIMEOUT, done));
-    return valueOf(appended).sequence();
+    return Outcomes.valueOf(appended).sequence();
   }
 
   Ledgers.Page read(LedgerName ledger) {
     Ledgers ledgers = node().replication.ledgers();
-    return valueOf(
+    return Outcomes.valueOf(
         node().<Ledgers.Page>call(done -> ledgers.read(ledger, 0, Cluster.TIMEOUT, done)));
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.replication.protocol;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
@@ -29,7 +28,7 @@ final class RecordEditTest {
   }
 
   private WriteOutcome apply(Write write) {
-    return valueOf(ring.apply(write));
+    return Outcomes.valueOf(ring.apply(write));
   }
 
   private void putTypedForAnHour(String value) {

@@ -3,7 +3,6 @@ package io.kringle.replication.protocol;
 import static io.kringle.replication.protocol.Operator.PLAN;
 import static io.kringle.replication.protocol.Outcomes.failureOf;
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Names;
@@ -51,7 +50,7 @@ final class RestoreTest {
       assertThat(target.get(key))
           .isEqualTo(new Versioned(PLAN.versionBase() + 1, Optional.of(Bytes.utf8(key))));
     }
-    assertThat(valueOf(target.node().put("new", "value")))
+    assertThat(Outcomes.valueOf(target.node().put("new", "value")))
         .isEqualTo(new WriteOutcome.Written(PLAN.versionBase() + 1, true));
     target.settle();
     assertThat(target.cluster().replicasAgree()).isTrue();
@@ -72,7 +71,7 @@ final class RestoreTest {
 
   @Test
   void theFenceOfADeletedRecordIsRestored() {
-    valueOf(source.apply(Write.of("guarded", new Edit.RaiseFence()).guardedBy(7)));
+    Outcomes.valueOf(source.apply(Write.of("guarded", new Edit.RaiseFence()).guardedBy(7)));
     Operator target = Operator.ofRing(1);
 
     assertThat(target.restore(source.backup())).isZero();
@@ -105,21 +104,21 @@ final class RestoreTest {
     List<Row> rows = new ArrayList<>(Operator.rows(source.backup()));
     Row withheld = rows.remove(missing);
     Operator target = Operator.ofRing(1);
-    valueOf(target.begin(PLAN));
-    valueOf(target.write(rows));
+    Outcomes.valueOf(target.begin(PLAN));
+    Outcomes.valueOf(target.write(rows));
 
     assertThat(failureOf(target.finish(PLAN)).message()).contains(LEDGER.id() + " are incomplete");
     assertThat(target.node().replication.stats().restoring()).isOne();
 
-    valueOf(target.write(List.of(withheld)));
-    valueOf(target.finish(PLAN));
+    Outcomes.valueOf(target.write(List.of(withheld)));
+    Outcomes.valueOf(target.finish(PLAN));
     assertThat(target.read(LEDGER).items()).hasSize(3);
   }
 
   @Test
   void theRingIsClosedToClientsUntilTheRestoreIsFinished() {
     Operator target = Operator.ofRing(3);
-    valueOf(target.begin(PLAN));
+    Outcomes.valueOf(target.begin(PLAN));
     target.settle();
 
     assertThat(target.node().put("key", "value").isOk()).isFalse();
@@ -128,17 +127,17 @@ final class RestoreTest {
         .map(ArcHealth::state)
         .containsOnly(ArcHealth.State.UNAVAILABLE);
 
-    valueOf(target.finish(PLAN));
+    Outcomes.valueOf(target.finish(PLAN));
     assertThat(target.get("key")).isEqualTo(Versioned.NEVER);
   }
 
   @Test
   void onlyTheSameRestoreMayBeRepeated() {
-    valueOf(source.begin(PLAN));
+    Outcomes.valueOf(source.begin(PLAN));
     assertThat(source.begin(PLAN)).isEqualTo(Result.ok(true));
     assertRefused(source.begin(OTHER), "is unfinished");
 
-    valueOf(source.finish(PLAN));
+    Outcomes.valueOf(source.finish(PLAN));
 
     assertThat(source.begin(PLAN)).as("no page remains").isEqualTo(Result.ok(false));
     assertRefused(source.begin(OTHER), "restored from another backup");
@@ -152,16 +151,16 @@ final class RestoreTest {
 
     assertRefused(target.write(Optional.empty(), page), "has not begun");
     assertRefused(target.finish(PLAN), "has not begun");
-    valueOf(target.begin(PLAN));
+    Outcomes.valueOf(target.begin(PLAN));
     assertRefused(target.write(Optional.of("key"), page), "a restore is unfinished");
-    valueOf(target.finish(PLAN));
+    Outcomes.valueOf(target.finish(PLAN));
     assertRefused(target.write(Optional.empty(), page), "already finished");
   }
 
   @Test
   void aRingWithDataRefusesARestoreAndStaysOpen() {
     Operator target = Operator.ofRing(3);
-    valueOf(target.node().put("precious", "value"));
+    Outcomes.valueOf(target.node().put("precious", "value"));
     source.append(LEDGER, "item");
 
     assertRefused(target.begin(PLAN), "precious");
@@ -172,16 +171,16 @@ final class RestoreTest {
 
   @Test
   void tokensAndDeletedKeysDoNotCountAsData() {
-    valueOf(source.node().put(TOKEN, "secret"));
-    valueOf(source.node().put("deleted", "value"));
-    valueOf(source.node().delete("deleted"));
+    Outcomes.valueOf(source.node().put(TOKEN, "secret"));
+    Outcomes.valueOf(source.node().put("deleted", "value"));
+    Outcomes.valueOf(source.node().delete("deleted"));
 
     assertThat(source.begin(PLAN)).isEqualTo(Result.ok(true));
   }
 
   @Test
   void aPageThatCannotBeDecodedIsInvalid() {
-    valueOf(source.begin(PLAN));
+    Outcomes.valueOf(source.begin(PLAN));
 
     assertThat(kindOf(source.write(Optional.empty(), new byte[] {1, 2, 3})))
         .isEqualTo(Failure.Kind.INVALID);
@@ -189,11 +188,11 @@ final class RestoreTest {
 
   @Test
   void aMergeWritesOnlyThePrefixAndNeverLowersAVersion() {
-    List.of("a/1", "a/2", "b/1").forEach(key -> valueOf(source.node().put(key, "old")));
+    List.of("a/1", "a/2", "b/1").forEach(key -> Outcomes.valueOf(source.node().put(key, "old")));
     source.append(LEDGER, "item");
     List<Page> pages = source.backup();
-    List.of("a/1", "b/1").forEach(key -> valueOf(source.node().put(key, "new")));
-    valueOf(source.node().delete("a/2"));
+    List.of("a/1", "b/1").forEach(key -> Outcomes.valueOf(source.node().put(key, "new")));
+    Outcomes.valueOf(source.node().delete("a/2"));
 
     assertThat(source.writeAll(Optional.of("a/"), pages)).isEqualTo(2);
 
@@ -207,10 +206,10 @@ final class RestoreTest {
 
   @Test
   void aMergeBringsTokensBackOnlyIfThePrefixNamesThem() {
-    valueOf(source.node().put(TOKEN, "secret"));
+    Outcomes.valueOf(source.node().put(TOKEN, "secret"));
     source.fill(2);
     List<Page> pages = source.backup();
-    valueOf(source.node().delete(TOKEN));
+    Outcomes.valueOf(source.node().delete(TOKEN));
 
     assertThat(source.writeAll(Optional.of(""), pages)).isEqualTo(2);
     assertThat(source.get(TOKEN).value()).isEmpty();
@@ -225,7 +224,7 @@ final class RestoreTest {
     source.putExpiring("permanent", Duration.ofMinutes(1));
     source.putExpiring("extended", Duration.ofMinutes(1));
     List<Page> pages = source.backup();
-    valueOf(source.node().put("permanent", "new"));
+    Outcomes.valueOf(source.node().put("permanent", "new"));
     source.putExpiring("extended", Duration.ofHours(1));
     source.cluster().run(Duration.ofSeconds(10));
 

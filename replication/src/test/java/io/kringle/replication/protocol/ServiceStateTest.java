@@ -1,7 +1,6 @@
 package io.kringle.replication.protocol;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
@@ -125,12 +124,13 @@ final class ServiceStateTest {
   void statesThatDoNotFitTakeTurnsUntilThereIsRoom() {
     ReplicatedService<State> service = start();
     List<Id> ids = IntStream.range(0, 10).mapToObj(i -> KIND.collection("sum " + i)).toList();
-    ids.forEach(id -> valueOf(add(service, id)));
+    ids.forEach(id -> Outcomes.valueOf(add(service, id)));
     loads.clear();
 
     heap = memory.limitBytes() / 4;
     ring.cluster().run(Duration.ofSeconds(1));
-    valueOf(ring.node().<Sum>call(done -> service.client().call(ids.get(0), new Get(), done)));
+    Outcomes.valueOf(
+        ring.node().<Sum>call(done -> service.client().call(ids.get(0), new Get(), done)));
     ring.cluster().run(Duration.ofMillis(15_500));
 
     assertThat(service.loaded()).hasSize(5);
@@ -191,7 +191,7 @@ final class ServiceStateTest {
 
   @Test
   void aRestoreContinuesTheClockAndAppliesTheHookAndDropsReceipts() {
-    valueOf(add(start(), ID));
+    Outcomes.valueOf(add(start(), ID));
     ring.cluster().run(Duration.ofSeconds(30));
     Operator target = Operator.ofRing(1);
     target.cluster().run(Duration.ofSeconds(5));

@@ -70,6 +70,7 @@ final class ExchangeTest {
     channel.finishAndReleaseAll();
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The fake returns it to its caller.
   private Exchange begin(HttpVersion version) {
     permit.returns("tokenId", "token");
     handler.computes("reject", with -> Response.of((Integer) with[0]));

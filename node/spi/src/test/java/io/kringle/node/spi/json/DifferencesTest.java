@@ -58,7 +58,9 @@ final class DifferencesTest {
     Set<Link> value = new LinkedHashSet<>(List.of(new Link(1, 0), new Link(2, 0)));
 
     assertSame(value, new LinkedHashSet<>(List.of(new Link(2, 0), new Link(1, 0))));
-    assertDiffers(value, Set.of(new Link(1, 0), new Link(1, 0)), "Box.content");
+    Set<Link> twins = new LinkedHashSet<>(List.of(new Link(1, 0)));
+    twins.add(new Link(1, 0));
+    assertDiffers(value, twins, "Box.content");
   }
 
   @Test
