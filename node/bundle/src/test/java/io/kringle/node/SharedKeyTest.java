@@ -39,8 +39,7 @@ final class SharedKeyTest {
     return secret;
   }
 
-  private KringleBuilder mounting(Path secret, boolean isClient) throws IOException {
-    Path issuers = Files.writeString(directory.resolve("ring.crt"), ring.certificatePem());
+  private static KringleBuilder mounting(Path secret, Path issuers, boolean isClient) {
     return Kringle.builder()
         .set("client", isClient)
         .set("security.key", secret.resolve("node.key").toString())
@@ -51,15 +50,20 @@ final class SharedKeyTest {
   @Test
   void theSecondProcessIsRefusedAtAnySeedAndASuccessorIsAccepted() throws IOException {
     Path shared = admit("shared", 0.1);
+    // Written once: a node reconnects after each change, and may meanwhile lose its id to the copy.
+    Path issuers = Files.writeString(directory.resolve("ring.crt"), ring.certificatePem());
     try (Kringle near = Kringle.builder().data(admit("near", 0)).startAndWait();
         Kringle far =
             Kringle.builder().data(admit("far", 0.5)).seeds(near.endpoint()).startAndWait()) {
       for (boolean isFirstClient : List.of(true, false)) {
         try (Kringle first =
-            mounting(shared, isFirstClient).seeds(near.endpoint()).startAndWait()) {
+            mounting(shared, issuers, isFirstClient).seeds(near.endpoint()).startAndWait()) {
+          // Asks every arc, so both members are connected to the first process.
+          assertThat(first.store().count("absent").await()).isZero();
           for (boolean isSecondClient : List.of(false, true)) {
             for (Kringle seed : List.of(far, near)) {
-              KringleBuilder second = mounting(shared, isSecondClient).seeds(seed.endpoint());
+              KringleBuilder second =
+                  mounting(shared, issuers, isSecondClient).seeds(seed.endpoint());
               assertThatThrownBy(second::startAndWait)
                   .hasMessageContainingAll(first.id(), "same node key");
             }
