@@ -57,6 +57,7 @@
     <module>services/calls</module>
     <module>services/tasks</module>
     <module>services/leases</module>
+    <module>services/caches</module>
     <module>services/sagas</module>
     <module>services/peers</module>
     <module>services/blobs</module>
@@ -263,6 +264,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-leases</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-caches</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

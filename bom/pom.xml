@@ -65,6 +65,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-caches</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-client</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -45,6 +45,10 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-caches</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-sagas</artifactId>
     </dependency>
     <dependency>

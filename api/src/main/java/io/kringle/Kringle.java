@@ -97,6 +97,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleStore.class);
   }
 
+  /** Returns the API for caches, whose entries are evicted to make room. */
+  default KringleCaches caches() {
+    return feature(KringleCaches.class);
+  }
+
   /** Returns the API for topics: publish, subscribe, consumer groups and anycast. */
   default KringleTopics topics() {
     return feature(KringleTopics.class);

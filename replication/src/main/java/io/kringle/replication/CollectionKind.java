@@ -32,6 +32,9 @@ public record CollectionKind(int number) {
   /** The catalog of blobs. */
   public static final CollectionKind BLOBS = new CollectionKind(30);
 
+  /** The shards of all caches. */
+  public static final CollectionKind CACHES = new CollectionKind(40);
+
   private static final int MASK = 0xff;
 
   public CollectionKind {

@@ -1,0 +1,49 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.kringle</groupId>
+    <artifactId>kringle</artifactId>
+    <version>0.6.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>kringle-caches</artifactId>
+
+  <name>Kringle caches</name>
+  <description>Shared caches with eviction, and one loader for each key.</description>
+
+  <properties>
+    <protocol.rules.skip>false</protocol.rules.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-node-spi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <!-- For the package http only. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
