@@ -20,7 +20,7 @@ import java.util.function.Function;
  *
  * <p>A key has 1 to {@link KringleCaches#MAX_KEY_BYTES} bytes of UTF-8. Operations outlast the
  * election of a leader, and fail with {@code UNAVAILABLE} or {@code OUTCOME_UNKNOWN} after 5 s
- * without one.
+ * without one; during a load, after 10 s.
  *
  * @param <T> the type of the values
  */

@@ -6,6 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -110,6 +111,12 @@ public interface ItemCollections {
   /** Returns the budget that all in-memory state of this node's handlers shares. */
   LeaderMemory memory();
 
+  /** Returns the space that this node's storage has left. */
+  StorageSpace space();
+
+  /** Returns the arcs of which this node stores a replica, or is receiving one. */
+  List<Placement> placements();
+
   /**
    * Runs code of a collection's handler, and suspends the collection if that code throws. The calls
    * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. A service
@@ -187,6 +194,9 @@ public interface ItemCollections {
       return List.of();
     }
   }
+
+  /** An arc, and the nodes that store it or are receiving it. */
+  record Placement(Arc arc, List<Peer> members) {}
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */
   record Item(String key, Bytes value) {}

@@ -3,10 +3,12 @@ package io.kringle.replication.service;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -62,6 +64,16 @@ public final class ServiceHost {
   /** Returns the budget that all in-memory state of this node's leaders shares. */
   public LeaderMemory memory() {
     return collections.memory();
+  }
+
+  /** Returns the space that this node's storage has left. */
+  public StorageSpace space() {
+    return collections.space();
+  }
+
+  /** Returns the arcs of which this node stores a replica, or is receiving one. */
+  public List<ItemCollections.Placement> placements() {
+    return collections.placements();
   }
 
   /** Returns the client of a service; empty if no service of this kind was started. */

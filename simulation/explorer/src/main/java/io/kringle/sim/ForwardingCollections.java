@@ -8,9 +8,11 @@ import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.storage.table.Change;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +85,16 @@ public class ForwardingCollections implements ItemCollections {
   @Override
   public List<Id> suspended(CollectionKind kind) {
     return collections.suspended(kind);
+  }
+
+  @Override
+  public StorageSpace space() {
+    return collections.space();
+  }
+
+  @Override
+  public List<Placement> placements() {
+    return collections.placements();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.common.Callbacks;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Suspension;
@@ -190,6 +191,14 @@ public final class OperationServer {
   private void watch(
       Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> reply) {
     leading(request.at(), reply).ifPresent(here -> here.watch(sender, request, reply));
+  }
+
+  List<ItemCollections.Placement> placements() {
+    return groups.all().stream()
+        .map(group -> group.replica)
+        .filter(Replica::isAlive)
+        .map(here -> new ItemCollections.Placement(here.range(), here.configuration().members()))
+        .toList();
   }
 
   /** Returns the collections that have failed on this node. */

@@ -9,6 +9,7 @@ import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
@@ -19,6 +20,7 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
+import io.kringle.storage.table.Change;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -179,6 +181,16 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
         CollectionMessage.CollectionReply.class,
         reply -> true,
         done);
+  }
+
+  @Override
+  public StorageSpace space() {
+    return node.space();
+  }
+
+  @Override
+  public List<Placement> placements() {
+    return server.placements();
   }
 
   @Override

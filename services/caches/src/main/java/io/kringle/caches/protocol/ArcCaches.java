@@ -1,0 +1,255 @@
+package io.kringle.caches.protocol;
+
+import io.kringle.caches.CachesConfig;
+import io.kringle.caches.messages.CacheItem.Usage;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.messages.CacheMessage.Capacity;
+import io.kringle.caches.messages.CacheMessage.Totals;
+import io.kringle.common.Alarm;
+import io.kringle.common.Invariant;
+import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Keeps the caches of one arc within their limits. The shards of the arc pool their shares, so that
+ * a value may be larger than the share of one shard. An instance ends when any of its shards does.
+ *
+ * <p>Invariant: a write never takes the arc or a cache above its limit, or further above a limit
+ * that has fallen. Its evictions precede it in the log, so this holds at every replica.
+ */
+final class ArcCaches {
+
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration FULL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SHRINK_INTERVAL = Duration.ofMillis(20);
+
+  /** Bounds the work of one step while the arc shrinks. */
+  private static final long SHRINK_BYTES = 512 * 1024;
+
+  /** A write evicts this fraction of the limit more than it needs, so that others need not. */
+  private static final int SLACK_DIVISOR = 256;
+
+  private static final long MAX_SLACK_BYTES = 256 * 1024;
+
+  /** The log needs space for uncommitted values too, and other features need the log. */
+  private static final long MAX_UNCOMMITTED_BYTES = 2 << 20;
+
+  final List<Shard> shards;
+  private final CacheServer server;
+  private final Map<String, Account> accounts = new TreeMap<>();
+  private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
+  private final Alarm nextCheck;
+  private long bytes;
+  private long limit;
+  private long uncommittedBytes;
+  private boolean isFull;
+  private OptionalLong measuredAt = OptionalLong.empty();
+  private boolean hasEnded;
+
+  /** One cache in this arc. */
+  private final class Account {
+    final ClockHand ownHand;
+    long entries;
+    long size;
+    long maxBytes;
+    long hits;
+    long misses;
+    long evictions;
+
+    Account(String cache) {
+      ownHand = new ClockHand(ArcCaches.this, CacheLayout.entriesOf(cache));
+    }
+
+    long excess() {
+      return size - shareOf(maxBytes);
+    }
+  }
+
+  ArcCaches(CacheServer server, List<Shard> shards) {
+    this.server = server;
+    this.shards = shards;
+    nextCheck = new Alarm(server.host.world(), this::check);
+    nextCheck.within(Duration.ZERO);
+  }
+
+  private long shareOf(long maxBytes) {
+    return maxBytes == 0 ? CachesConfig.MAX_BYTES : maxBytes * shards.size() / CacheKey.SHARDS;
+  }
+
+  /** Notes that the totals of a cache in one shard have changed. */
+  void account(String cache, Usage before, Usage after) {
+    Account account = accounts.computeIfAbsent(cache, Account::new);
+    account.entries += after.entries() - before.entries();
+    account.size += after.bytes() - before.bytes();
+    if (after.maxBytes() != before.maxBytes()) {
+      account.maxBytes = after.maxBytes();
+    }
+    if (account.entries == 0) {
+      account.maxBytes = 0;
+    }
+    bytes += charge(cache, after) - charge(cache, before);
+    nextCheck.within(IDLE_INTERVAL);
+  }
+
+  private static long charge(String cache, Usage usage) {
+    return usage.entries() == 0 ? 0 : usage.bytes() + CacheLayout.usageBytes(cache);
+  }
+
+  /** Returns the maximum size of a cache, after a write that has this maximum or 0. */
+  long maxBytes(String cache, long requested) {
+    Account account = accounts.get(cache);
+    if (account != null && requested > 0) {
+      account.maxBytes = requested;
+    }
+    return account == null ? requested : account.maxBytes;
+  }
+
+  /** Evicts entries until one of this size fits. Returns false if it cannot fit. */
+  Result<Boolean> makeRoom(String cache, long maxBytes, long size) {
+    if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES) {
+      return Result.failed(ItemCollections.BUSY);
+    }
+    measureIfDue();
+    long charged = size + CacheLayout.usageBytes(cache);
+    long share = shareOf(maxBytes);
+    Optional<Account> account = open(cache);
+    if (account.isEmpty()
+        || isFull
+        || server.capacities.total().isFull()
+        || charged > limit
+        || size > share) {
+      return Result.ok(false);
+    }
+    if (account.get().excess() > 0) {
+      nextCheck.within(SHRINK_INTERVAL);
+    }
+    return account
+        .get()
+        .ownHand
+        .evict(toEvict(account.get().size, size, share))
+        .or(() -> hand.evict(toEvict(bytes, charged, limit)))
+        .map(Result::<Boolean>failed)
+        .orElseGet(() -> Result.ok(true));
+  }
+
+  private static long toEvict(long used, long added, long max) {
+    long excess = Math.min(added, used + added - max);
+    return excess <= 0 ? 0 : excess + Math.min(MAX_SLACK_BYTES, max / SLACK_DIVISOR);
+  }
+
+  /** Counts a value that a shard has just proposed, until it is committed. */
+  void proposed(Shard shard, long size) {
+    uncommittedBytes += size;
+    shard.context.items().whenCommitted(() -> uncommittedBytes -= size);
+  }
+
+  /** Returns the account of a cache; empty if too many other caches have entries. */
+  private Optional<Account> open(String cache) {
+    if (accounts.size() >= CacheMessage.MAX_CACHES && !accounts.containsKey(cache)) {
+      accounts.values().removeIf(account -> account.entries == 0);
+      if (accounts.size() >= CacheMessage.MAX_CACHES) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(accounts.computeIfAbsent(cache, Account::new));
+  }
+
+  private void measureIfDue() {
+    long now = server.host.world().now();
+    if (measuredAt.isEmpty() || now - measuredAt.getAsLong() >= Capacities.INTERVAL.toNanos()) {
+      measure();
+    }
+  }
+
+  /** Derives the limit from the latest reports of the members. */
+  void measure() {
+    measuredAt = OptionalLong.of(server.host.world().now());
+    Capacity each = server.capacities.smallest(shards.get(0).context.id());
+    long growth = each.growthBytes() * shards.size();
+    limit = Math.max(0, Math.min(each.budgetBytes() * shards.size(), bytes + growth));
+    isFull = each.isFull();
+    if (bytes > limit) {
+      nextCheck.within(SHRINK_INTERVAL);
+    } else if (isFull) {
+      nextCheck.within(FULL_INTERVAL);
+    }
+  }
+
+  /** Shrinks the arc and its caches to limits that have fallen. */
+  private void check() {
+    if (hasEnded || (bytes == 0 && !isFull)) {
+      return;
+    }
+    measureIfDue();
+    Optional<Account> oversized =
+        accounts.values().stream().filter(account -> account.excess() > 0).findFirst();
+    long before = bytes;
+    if (oversized.isPresent()) {
+      oversized.get().ownHand.evict(Math.min(SHRINK_BYTES, oversized.get().excess()));
+    } else if (bytes > limit) {
+      hand.evict(Math.min(SHRINK_BYTES, bytes - limit));
+    } else {
+      nextCheck.within(IDLE_INTERVAL);
+      return;
+    }
+    nextCheck.within(bytes < before ? SHRINK_INTERVAL : Capacities.INTERVAL);
+  }
+
+  void countRead(String cache, boolean isHit) {
+    if (isHit) {
+      server.hits++;
+      open(cache).ifPresent(account -> account.hits++);
+    } else {
+      server.misses++;
+      open(cache).ifPresent(account -> account.misses++);
+    }
+  }
+
+  void countEviction(String cache) {
+    server.evictions++;
+    open(cache).ifPresent(account -> account.evictions++);
+  }
+
+  List<Totals> totals(String prefix) {
+    return accounts.entrySet().stream()
+        .filter(each -> each.getKey().startsWith(prefix))
+        .limit(CacheMessage.MAX_CACHES)
+        .map(each -> totals(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  private static Totals totals(String cache, Account account) {
+    Usage usage = new Usage(account.entries, account.size, account.maxBytes);
+    return new Totals(cache, usage, account.hits, account.misses, account.evictions);
+  }
+
+  boolean hasEntries() {
+    return bytes > 0;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  void end() {
+    hasEnded = true;
+  }
+
+  void checkInvariants() {
+    long sum = 0;
+    for (Account account : accounts.values()) {
+      Invariant.holds(
+          account.entries >= 0 && (account.entries == 0) == (account.size == 0),
+          "a cache has a size exactly if it has entries");
+      sum += account.size;
+    }
+    Invariant.holds(sum <= bytes && (sum == 0) == (bytes == 0), "an arc counts all its caches");
+  }
+}

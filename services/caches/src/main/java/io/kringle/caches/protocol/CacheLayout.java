@@ -1,0 +1,53 @@
+package io.kringle.caches.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.common.Bytes;
+import io.kringle.replication.CollectionKind;
+import io.kringle.ring.Id;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Maps the keys of caches to shards and items, and charges the items against the budget. */
+final class CacheLayout {
+
+  /** The collection of each shard. They are evenly spaced, so an arc's share follows its length. */
+  static final List<Id> SHARDS =
+      IntStream.range(0, CacheKey.SHARDS)
+          .mapToObj(shard -> Id.fromWords(((long) shard << 56) | (1L << 55), 0, 0))
+          .map(CollectionKind.CACHES::collection)
+          .toList();
+
+  static final String ENTRIES = "e/";
+  static final String USAGES = "u/";
+
+  /** The storage key, checksum and heap objects around an item. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  private CacheLayout() {}
+
+  static Id shardOf(CacheKey key) {
+    return SHARDS.get(Math.floorMod(Id.ofKey(itemOf(key)).low(), CacheKey.SHARDS));
+  }
+
+  static String entriesOf(String cache) {
+    return ENTRIES + cache + "/";
+  }
+
+  static String itemOf(CacheKey key) {
+    return entriesOf(key.cache()) + key.key();
+  }
+
+  static String cacheOf(String entryKey) {
+    return entryKey.substring(ENTRIES.length(), entryKey.indexOf('/', ENTRIES.length()));
+  }
+
+  static long entryBytes(String entryKey, Bytes value) {
+    return OVERHEAD_BYTES + entryKey.getBytes(UTF_8).length + (long) value.size();
+  }
+
+  static long usageBytes(String cache) {
+    return entryBytes(USAGES + cache, Bytes.EMPTY);
+  }
+}

@@ -1,0 +1,146 @@
+package io.kringle.caches.protocol;
+
+import io.kringle.CacheStatus;
+import io.kringle.caches.CachesConfig;
+import io.kringle.caches.messages.CacheItem.Usage;
+import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.messages.CacheMessage.Description;
+import io.kringle.common.Alarm;
+import io.kringle.common.Result;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionView.Found;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Serves the shards of caches that this node leads, and groups them by arc. */
+final class CacheServer {
+
+  /** Bounds the number of series in the metrics. */
+  private static final int MAX_LABELS = 100;
+
+  final ServiceHost host;
+  final Capacities capacities;
+  long hits;
+  long misses;
+  long evictions;
+  long rejections;
+  private final ReplicatedService<Shard> service;
+
+  /** Invariant: each has all shards of its term that are not suspended, and has not ended. */
+  private final Map<LeaderTerm, ArcCaches> arcs = new LinkedHashMap<>();
+
+  private final Alarm nextGrouping;
+
+  CacheServer(ServiceHost host, CachesConfig config) {
+    this.host = host;
+    capacities = new Capacities(host, config);
+    service =
+        ReplicatedService.of(CollectionKind.CACHES, context -> new Shard(context, this))
+            .query(CacheMessage.Get.class, Shard::get)
+            .command(CacheMessage.Put.class, Shard::put)
+            .longPoll(CacheMessage.Acquire.class, Shard::acquire)
+            .idempotent(CacheMessage.Renew.class, Shard::renew)
+            .idempotent(CacheMessage.Release.class, Shard::release)
+            .idempotent(CacheMessage.Fill.class, Shard::fill)
+            .idempotent(CacheMessage.Invalidate.class, Shard::invalidate)
+            .idempotent(CacheMessage.Clear.class, Shard::clear)
+            .query(CacheMessage.Describe.class, CacheServer::describe)
+            .only(CacheLayout.SHARDS, (items, term) -> false)
+            .describedAs(
+                items -> "shard " + CacheLayout.SHARDS.indexOf(items.id()) + " of the caches")
+            .start(host);
+    nextGrouping = new Alarm(host.world(), this::groupAll);
+  }
+
+  ServiceClient client() {
+    return service.client();
+  }
+
+  /** Returns the caches of an arc. Loads all its shards, and reads their totals, if necessary. */
+  ArcCaches arc(LeaderTerm term) {
+    ArcCaches known = arcs.get(term);
+    if (known != null) {
+      return known;
+    }
+    List<Shard> shards = new ArrayList<>();
+    List<Found<Usage>> usages = new ArrayList<>();
+    for (Id id : CacheLayout.SHARDS) {
+      if (service.term(id).equals(Optional.of(term))) {
+        service.with(
+            id,
+            shard -> {
+              usages.addAll(shard.context.items().all(Usage.class, CacheLayout.USAGES).toList());
+              shards.add(shard);
+            });
+      }
+    }
+    ArcCaches arc = new ArcCaches(this, shards);
+    for (Found<Usage> usage : usages) {
+      arc.account(usage.key().substring(CacheLayout.USAGES.length()), Usage.NONE, usage.item());
+    }
+    if (shards.isEmpty()) {
+      arc.end();
+    } else {
+      arcs.put(term, arc);
+    }
+    return arc;
+  }
+
+  /** Called when a shard begins or ends: in an election, split, merge or suspension. */
+  void regroup(LeaderTerm term) {
+    Optional.ofNullable(arcs.remove(term)).ifPresent(ArcCaches::end);
+    nextGrouping.within(Duration.ZERO);
+  }
+
+  private void groupAll() {
+    service.loaded().stream().map(shard -> shard.context.term()).distinct().forEach(this::arc);
+  }
+
+  private static Result<Description> describe(Shard addressed, CacheMessage.Describe describe) {
+    ArcCaches arc = addressed.arc();
+    List<Integer> shards =
+        arc.shards.stream().map(shard -> CacheLayout.SHARDS.indexOf(shard.context.id())).toList();
+    return Result.ok(new Description(shards, arc.totals(describe.prefix())));
+  }
+
+  void onCapacity(Peer from, CacheMessage.Capacity capacity) {
+    if (capacities.onReport(from, capacity)) {
+      arcs.values().forEach(ArcCaches::measure);
+    }
+  }
+
+  void metrics(MetricsSnapshot metrics) {
+    metrics
+        .gauge("caches.budget.bytes", (double) capacities.total().budgetBytes())
+        .counter("caches.hits", hits)
+        .counter("caches.misses", misses)
+        .counter("caches.evictions", evictions)
+        .counter("caches.rejections", rejections);
+    CacheListing listing = new CacheListing();
+    arcs.values().forEach(arc -> listing.add(arc.totals("")));
+    listing.caches().stream()
+        .sorted(Comparator.comparingLong(CacheStatus::bytes).reversed())
+        .limit(MAX_LABELS)
+        .forEach(
+            cache ->
+                metrics
+                    .series("caches.entries", cache.entries(), "cache", cache.name())
+                    .series("caches.size.bytes", cache.bytes(), "cache", cache.name()));
+  }
+
+  void checkInvariants() {
+    arcs.values().forEach(ArcCaches::checkInvariants);
+  }
+}

@@ -1,0 +1,128 @@
+package io.kringle.caches.protocol;
+
+import io.kringle.CacheStatus;
+import io.kringle.caches.CachesConfig;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage;
+import io.kringle.common.Callbacks;
+import io.kringle.common.Result;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Implements caches on one node, as a client and as a leader. Called in steps of the node; each
+ * callback runs once, in a later step.
+ */
+public final class CachesLayer implements Layer {
+
+  /** Outlasts the election of a new leader. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** The number of shards that are cleared at a time. Divides the number of shards. */
+  private static final int CLEAR_CONCURRENCY = 32;
+
+  private final ServiceHost host;
+  private final CacheServer server;
+  private final ServiceClient client;
+  private final Loads loads;
+
+  public CachesLayer(ServiceHost host, CachesConfig config) {
+    this.host = host;
+    server = new CacheServer(host, config);
+    client = server.client();
+    loads = new Loads(host.world(), client);
+  }
+
+  public Loads loads() {
+    return loads;
+  }
+
+  /** Sends a request to the shard of its key. */
+  public <R extends Message, Q extends CacheMessage.Keyed & LeaderRequest<R>> void call(
+      Q request, Consumer<Result<R>> done) {
+    client.call(CacheLayout.shardOf(request.key()), request, TIMEOUT, done);
+  }
+
+  /** Removes all entries of a cache, and counts them. */
+  public void clear(String cache, Consumer<Result<Long>> done) {
+    Callbacks.<Integer, Result<Long>>gather(
+        IntStream.range(0, CLEAR_CONCURRENCY).boxed().toList(),
+        (first, counted) -> clear(new CacheMessage.Clear(cache, ""), first, 0, counted),
+        counts -> done.accept(Result.all(counts).map(all -> all.stream().reduce(0L, Long::sum))));
+  }
+
+  private void clear(CacheMessage.Clear page, int shard, long count, Consumer<Result<Long>> done) {
+    if (shard >= CacheKey.SHARDS) {
+      done.accept(Result.ok(count));
+      return;
+    }
+    Consumer<CacheMessage.Removed> next =
+        removed ->
+            clear(
+                new CacheMessage.Clear(page.cache(), removed.last().orElse("")),
+                removed.last().isPresent() ? shard : shard + CLEAR_CONCURRENCY,
+                count + removed.count(),
+                done);
+    client.call(CacheLayout.SHARDS.get(shard), page, TIMEOUT, result -> result.proceed(done, next));
+  }
+
+  /** Asks the leader of each arc once. */
+  public void list(CacheMessage.Describe query, Consumer<Result<List<CacheStatus>>> done) {
+    list(query, new TreeSet<>(), new CacheListing(), done);
+  }
+
+  private void list(
+      CacheMessage.Describe query,
+      Set<Integer> covered,
+      CacheListing listing,
+      Consumer<Result<List<CacheStatus>>> done) {
+    OptionalInt missing =
+        IntStream.range(0, CacheKey.SHARDS).filter(shard -> !covered.contains(shard)).findFirst();
+    if (missing.isEmpty()) {
+      done.accept(Result.ok(listing.caches()));
+      return;
+    }
+    Consumer<CacheMessage.Description> next =
+        arc -> {
+          covered.add(missing.getAsInt());
+          covered.addAll(arc.shards());
+          listing.add(arc.caches());
+          list(query, covered, listing, done);
+        };
+    Id shard = CacheLayout.SHARDS.get(missing.getAsInt());
+    client.call(shard, query, TIMEOUT, result -> result.proceed(done, next));
+  }
+
+  @Override
+  public void received(Peer from, Message message) {
+    if (message instanceof CacheMessage.CapacityRequest) {
+      host.world().send(from, server.capacities.own());
+    } else if (message instanceof CacheMessage.Capacity capacity) {
+      server.onCapacity(from, capacity);
+    }
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    metrics.counter("caches.loads", loads.started).counter("caches.load.failures", loads.failed);
+    server.metrics(metrics);
+  }
+
+  @Override
+  public void checkInvariants() {
+    server.checkInvariants();
+  }
+}

@@ -1,0 +1,91 @@
+package io.kringle.caches.protocol;
+
+import io.kringle.KringleCache;
+import io.kringle.common.Timer;
+import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.service.ServiceContext;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Grants the right to load a key to one node at a time, as memcache does (Nishtala et al., NSDI
+ * 2013). The leases of a shard exist only in the memory of its leader. So they need neither a log
+ * entry nor space, and a new leader, which may have missed an invalidation, honours none of them.
+ *
+ * <p>Invariant: a token is valid only if its key has not been written or invalidated since it was
+ * drawn.
+ */
+final class LoadLeases {
+
+  private static final int LEASE_BYTES = 256;
+
+  private final ServiceContext context;
+  private final Map<String, Lease> leases = new LinkedHashMap<>();
+  private long heapBytes;
+
+  private static final class Lease {
+    final long session;
+    final long token;
+    Timer expiry = Timer.NONE;
+
+    Lease(long session, long token) {
+      this.session = session;
+      this.token = token;
+    }
+  }
+
+  LoadLeases(ServiceContext context) {
+    this.context = context;
+  }
+
+  /** Returns the token of the session's lease; empty if another session has the key. */
+  OptionalLong acquire(String key, long session) {
+    Lease lease = leases.get(key);
+    if (lease == null) {
+      lease = new Lease(session, context.random().nextLong() | 1);
+      leases.put(key, lease);
+      heapBytes += bytesOf(key);
+    }
+    return lease.session == session && renew(key, lease.token)
+        ? OptionalLong.of(lease.token)
+        : OptionalLong.empty();
+  }
+
+  boolean isValid(String key, long token) {
+    Lease lease = leases.get(key);
+    return lease != null && lease.token == token;
+  }
+
+  boolean renew(String key, long token) {
+    Lease lease = leases.get(key);
+    if (lease == null || lease.token != token) {
+      return false;
+    }
+    lease.expiry.cancel();
+    lease.expiry = context.after(KringleCache.TAKEOVER_DELAY, () -> end(key));
+    return true;
+  }
+
+  /** Ends the lease of a key, if it has one, and wakes those who wait for it. */
+  void end(String key) {
+    Lease lease = leases.remove(key);
+    if (lease != null) {
+      lease.expiry.cancel();
+      heapBytes -= bytesOf(key);
+      context.wake(key);
+    }
+  }
+
+  void endAll(String prefix) {
+    leases.keySet().stream().filter(key -> key.startsWith(prefix)).toList().forEach(this::end);
+  }
+
+  private static long bytesOf(String key) {
+    return LEASE_BYTES + LeaderMemory.bytesOf(key);
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+}

@@ -1,0 +1,272 @@
+package io.kringle.caches.protocol;
+
+import io.kringle.DurationText;
+import io.kringle.KringleCache;
+import io.kringle.KringleCaches;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.messages.CacheMessage.Acquired;
+import io.kringle.caches.messages.CacheMessage.Outcome;
+import io.kringle.caches.messages.CacheMessage.Retention;
+import io.kringle.caches.messages.CacheMessage.Value;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates the loads of one node. The callers that miss a key share one request to its leader,
+ * and one of them at a time runs its loader. Call it within a step; each callback runs once.
+ *
+ * <p>Invariant: a caller receives only the result of a request that was sent after it had joined.
+ * An earlier request may have been answered before an invalidation that the caller has seen.
+ */
+public final class Loads {
+
+  private static final Duration RENEW_INTERVAL = KringleCache.TAKEOVER_DELAY.dividedBy(5);
+
+  private final World world;
+  private final ServiceClient client;
+  private final Map<CacheKey, Flight> flights = new HashMap<>();
+  private OptionalLong session = OptionalLong.empty();
+  long started;
+  long failed;
+
+  /** Starts the application's loader, and passes its value or failure on in a later step. */
+  @FunctionalInterface
+  public interface Loader {
+    void load(Consumer<Result<Bytes>> done);
+  }
+
+  /** Tells where a value comes from. */
+  public enum Source {
+    /** The cache, or the loader of another caller. */
+    SHARED,
+    /** The caller's latest load, which is stored. */
+    STORED,
+    /** The caller's latest load, which is too large or has no room. */
+    REJECTED
+  }
+
+  /** The result of a call. */
+  public record Loaded(Value value, Source source) {}
+
+  Loads(World world, ServiceClient client) {
+    this.world = world;
+    this.client = client;
+  }
+
+  /** Returns the value of a key that the caller has missed, as {@link KringleCache} specifies. */
+  public void get(
+      CacheKey key,
+      Retention retention,
+      Duration timeout,
+      Loader loader,
+      Consumer<Result<Loaded>> done) {
+    if (session.isEmpty()) {
+      session = OptionalLong.of(world.random().nextLong());
+    }
+    boolean isNew = !flights.containsKey(key);
+    Flight flight = flights.computeIfAbsent(key, Flight::new);
+    Caller caller = new Caller(retention, timeout, loader, done, flight.requests);
+    flight.callers.add(caller);
+    flight.startTimeout(caller);
+    if (isNew) {
+      flight.acquire();
+    }
+  }
+
+  private static final class Caller {
+    final Retention retention;
+    final Duration timeout;
+    final Loader loader;
+    final Consumer<Result<Loaded>> done;
+
+    /** The number of requests that its flight had sent when it joined. */
+    final long joinedAfter;
+
+    Timer deadline = Timer.NONE;
+    int loads;
+
+    Caller(
+        Retention retention,
+        Duration timeout,
+        Loader loader,
+        Consumer<Result<Loaded>> done,
+        long joinedAfter) {
+      this.retention = retention;
+      this.timeout = timeout;
+      this.loader = loader;
+      this.done = done;
+      this.joinedAfter = joinedAfter;
+    }
+  }
+
+  private record Load(Caller caller, long token) {}
+
+  /** The callers of one key. It has either one request other than a renewal, or one load. */
+  private final class Flight {
+    final CacheKey key;
+    final Id shard;
+    final Set<Caller> callers = new LinkedHashSet<>();
+    long requests;
+    private @Nullable Load running;
+    private Timer renewal = Timer.NONE;
+
+    Flight(CacheKey key) {
+      this.key = key;
+      shard = CacheLayout.shardOf(key);
+    }
+
+    private <R extends Message> void send(LeaderRequest<R> request, Consumer<Result<R>> done) {
+      requests++;
+      client.call(shard, request, done);
+    }
+
+    void acquire() {
+      if (callers.isEmpty()) {
+        flights.remove(key);
+      } else {
+        send(new CacheMessage.Acquire(key, session.getAsLong()), this::onAcquired);
+      }
+    }
+
+    private void onAcquired(Result<Acquired> result) {
+      if (result instanceof Result.Ok<Acquired> ok && ok.value().value().isEmpty()) {
+        onLease(ok.value().token());
+        return;
+      }
+      if (result.fold(value -> true, failure -> failure.kind() != Failure.Kind.TIMEOUT)) {
+        share(result.map(acquired -> new Loaded(acquired.value().orElseThrow(), Source.SHARED)));
+      }
+      acquire();
+    }
+
+    private void onLease(long token) {
+      if (callers.isEmpty()) {
+        release(token);
+        return;
+      }
+      Load load = new Load(callers.iterator().next(), token);
+      running = load;
+      started++;
+      load.caller().loads++;
+      startTimeout(load.caller());
+      renewLater(token);
+      load.caller().loader.load(value -> onLoaded(load, value));
+    }
+
+    private void renewLater(long token) {
+      renewal =
+          world.after(
+              RENEW_INTERVAL,
+              () -> {
+                CacheMessage.Renew renew = new CacheMessage.Renew(key, token);
+                client.call(shard, renew, RENEW_INTERVAL, result -> {});
+                renewLater(token);
+              });
+    }
+
+    private void onLoaded(Load load, Result<Bytes> result) {
+      if (!load.equals(running)) {
+        return;
+      }
+      running = null;
+      if (result instanceof Result.Ok<Bytes> ok) {
+        load.caller().deadline.cancel();
+        store(load, ok.value());
+      } else if (result instanceof Result.Failed<Bytes> failure) {
+        failed++;
+        complete(load.caller(), Result.failed(failure.failure()));
+        release(load.token());
+      }
+    }
+
+    private void release(long token) {
+      renewal.cancel();
+      send(new CacheMessage.Release(key, token), result -> acquire());
+    }
+
+    /** A value that is too large to be sent still needs the leader's word that it is current. */
+    private void store(Load load, Bytes value) {
+      if (value.size() > KringleCaches.MAX_VALUE_BYTES) {
+        send(
+            new CacheMessage.Release(key, load.token()),
+            result ->
+                onStored(
+                    load,
+                    value,
+                    result.map(lease -> lease.found() ? Outcome.NO_ROOM : Outcome.CONFLICT)));
+      } else {
+        send(
+            new CacheMessage.Fill(key, load.token(), value, load.caller().retention),
+            result -> onStored(load, value, result.map(CacheMessage.Written::outcome)));
+      }
+    }
+
+    private void onStored(Load load, Bytes bytes, Result<Outcome> result) {
+      renewal.cancel();
+      Caller caller = load.caller();
+      if (result instanceof Result.Failed<Outcome> failure) {
+        complete(caller, Result.failed(failure.failure()));
+        release(load.token());
+        return;
+      }
+      if (!result.equals(Result.ok(Outcome.CONFLICT))) {
+        Value value = new Value(load.token(), 0, bytes);
+        boolean isStored = result.equals(Result.ok(Outcome.STORED));
+        complete(caller, Result.ok(new Loaded(value, isStored ? Source.STORED : Source.REJECTED)));
+        share(Result.ok(new Loaded(value, Source.SHARED)));
+      } else if (caller.loads >= KringleCache.MAX_LOADS) {
+        String reason = key + " was invalidated during each of " + caller.loads + " loads";
+        complete(caller, Result.failed(Failure.Kind.RETRIES_EXHAUSTED, reason));
+      } else {
+        startTimeout(caller);
+      }
+      acquire();
+    }
+
+    private void share(Result<Loaded> result) {
+      List.copyOf(callers).stream()
+          .filter(caller -> caller.joinedAfter < requests)
+          .forEach(caller -> complete(caller, result));
+    }
+
+    void startTimeout(Caller caller) {
+      caller.deadline.cancel();
+      caller.deadline = world.after(caller.timeout, () -> onTimeout(caller));
+    }
+
+    private void onTimeout(Caller caller) {
+      String reason =
+          key + " was not loaded within the load timeout of " + DurationText.of(caller.timeout);
+      Load load = running;
+      if (load != null && load.caller().equals(caller)) {
+        onLoaded(load, Result.failed(Failure.Kind.TIMEOUT, reason));
+      } else {
+        complete(caller, Result.failed(Failure.Kind.TIMEOUT, reason));
+      }
+    }
+
+    private void complete(Caller caller, Result<Loaded> result) {
+      if (callers.remove(caller)) {
+        caller.deadline.cancel();
+        caller.done.accept(result);
+      }
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.kringle.caches.protocol;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Remembers for how many more passes of a {@link ClockHand} the entries of a shard are spared. Keys
+ * are kept as hashes: a collision, like the loss of all counters, only costs some hits.
+ */
+final class References {
+
+  private static final byte AFTER_WRITE = 1;
+  static final byte AFTER_READ = 2;
+  private static final int COUNTER_BYTES = 64;
+
+  /** Invariant: all counters are positive. */
+  private Map<Integer, Byte> counters = new HashMap<>();
+
+  void written(String key) {
+    counters.put(key.hashCode(), AFTER_WRITE);
+  }
+
+  void read(String key) {
+    counters.put(key.hashCode(), AFTER_READ);
+  }
+
+  /** Returns whether the entry is spared, and counts the pass. */
+  boolean spare(String key) {
+    Byte left = counters.remove(key.hashCode());
+    if (left != null && left > 1) {
+      counters.put(key.hashCode(), (byte) (left - 1));
+    }
+    return left != null;
+  }
+
+  void forget(String key) {
+    counters.remove(key.hashCode());
+  }
+
+  long heapBytes() {
+    return (long) COUNTER_BYTES * counters.size();
+  }
+
+  void clear() {
+    counters = new HashMap<>();
+  }
+}

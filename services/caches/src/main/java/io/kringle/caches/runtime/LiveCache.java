@@ -1,0 +1,259 @@
+package io.kringle.caches.runtime;
+
+import io.kringle.CacheOptions;
+import io.kringle.CacheStats;
+import io.kringle.KringleCache;
+import io.kringle.KringleCaches;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.Names;
+import io.kringle.caches.CachesConfig;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.messages.CacheMessage.Outcome;
+import io.kringle.caches.messages.CacheMessage.Retention;
+import io.kringle.caches.messages.CacheMessage.Value;
+import io.kringle.caches.protocol.CachesLayer;
+import io.kringle.common.Bytes;
+import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Message;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link KringleCache}: validates arguments, converts values, and counts. */
+final class LiveCache<T> implements KringleCache<T> {
+
+  final LiveCaches caches;
+  final CallQueue calls;
+  final PayloadType<T> type;
+  final CacheOptions options;
+  final Retention retention;
+  final CacheCounters counters = new CacheCounters();
+  private final Executor loaders;
+  private final AtomicInteger queuedLoads = new AtomicInteger();
+  private final String name;
+  private final @Nullable NearValues<T> near;
+
+  LiveCache(LiveCaches caches, String name, PayloadType<T> type, CacheOptions options) {
+    CacheKey.checkCache(name);
+    this.caches = caches;
+    this.name = name;
+    this.type = type;
+    this.options = options;
+    calls = caches.context.calls();
+    long maxBytes = Math.min(CachesConfig.MAX_BYTES, options.maxBytes().orElse(0));
+    retention = new Retention(options.ttl().toMillis(), maxBytes);
+    loaders = caches.context.handlers().concurrent(loaderName());
+    near =
+        options
+            .nearCache()
+            .map(limits -> new NearValues<T>(name, limits, calls, caches.writes))
+            .orElse(null);
+  }
+
+  String loaderName() {
+    return "the loader of the cache " + Names.abbreviate(name);
+  }
+
+  /** Queues a load, unless too many wait behind loaders that hang. */
+  boolean tryQueue(Runnable load) {
+    if (queuedLoads.get() >= calls.limit()) {
+      return false;
+    }
+    queuedLoads.incrementAndGet();
+    loaders.execute(
+        () -> {
+          queuedLoads.decrementAndGet();
+          load.run();
+        });
+    return true;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  private <R> KringleFuture<R> withKey(String key, Function<CacheKey, KringleFuture<R>> method) {
+    return calls.validating(() -> method.apply(new CacheKey(name, Arguments.key(key))));
+  }
+
+  private <R extends Message, Q extends CacheMessage.Keyed & LeaderRequest<R>> KringleFuture<R> ask(
+      String operation, Q request) {
+    return calls.ask(
+        operation, (stack, done) -> stack.layer(CachesLayer.class).call(request, done));
+  }
+
+  <R> KringleFuture<R> completed(R value) {
+    return calls.expose(CompletableFuture.completedFuture(value));
+  }
+
+  private NearValues.@Nullable Copy<T> nearHit(String key) {
+    NearValues.Copy<T> copy = near == null ? null : near.fresh(key);
+    if (copy != null) {
+      counters.nearHits.increment();
+    }
+    return copy;
+  }
+
+  @Override
+  public KringleFuture<Optional<T>> get(String key) {
+    NearValues.Copy<T> copy = nearHit(key);
+    return copy != null ? copy.optional() : withKey(key, this::read);
+  }
+
+  private KringleFuture<Optional<T>> read(CacheKey key) {
+    NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
+    CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
+    return ask("cache_get", get)
+        .thenCompose(
+            lookup -> {
+              Optional<Value> found = lookup.value();
+              Optional<T> value =
+                  refresh == null
+                      ? found.flatMap(each -> decode(key, each))
+                      : refresh.complete(found, each -> decode(key, each));
+              (value.isPresent() ? counters.remoteHits : counters.misses).increment();
+              return value.isEmpty() && found.isPresent()
+                  ? discard(key, found.get()).thenApply(done -> value)
+                  : CompletableFuture.completedFuture(value);
+            });
+  }
+
+  /** Another release of the application may have written the value, so it is only a miss. */
+  Optional<T> decode(CacheKey key, Value value) {
+    try {
+      return Optional.of(type.read(value.bytes().array().clone()));
+    } catch (MalformedEntityException unreadable) {
+      counters.warn(
+          calls.nanos(), "Discarding the value of " + key + ": " + unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Removes an unreadable value if possible, and leaves a newer value or load alone. */
+  KringleFuture<Boolean> discard(CacheKey key, Value value) {
+    return ask("cache_invalidate", new CacheMessage.Invalidate(key, value.stamp()))
+        .handle((applied, failure) -> failure == null);
+  }
+
+  Bytes encode(T value) {
+    byte[] bytes = type.write(value);
+    // The caller may change its array afterwards.
+    return Bytes.of(value instanceof byte[] ? bytes.clone() : bytes);
+  }
+
+  @Override
+  public KringleFuture<T> get(String key, Loader<? extends T> loader) {
+    Objects.requireNonNull(loader, "the loader is null");
+    NearValues.Copy<T> copy = nearHit(key);
+    return copy != null ? copy.result() : load(key, () -> LoadingCall.stageOf(loader, key));
+  }
+
+  @Override
+  public KringleFuture<T> getAsync(
+      String key, Function<String, ? extends CompletionStage<? extends T>> loader) {
+    Objects.requireNonNull(loader, "the loader is null");
+    NearValues.Copy<T> copy = nearHit(key);
+    return copy != null
+        ? copy.result()
+        : load(key, () -> loader.apply(key).thenApply(value -> value));
+  }
+
+  private KringleFuture<T> load(String text, Supplier<CompletionStage<T>> loader) {
+    return withKey(
+        text,
+        key -> {
+          LoadingCall<T> call = new LoadingCall<>(this, key, loader);
+          return read(key).thenCompose(value -> value.map(this::completed).orElseGet(call::start));
+        });
+  }
+
+  @Override
+  public KringleFuture<Void> put(String key, T value) {
+    return write(key, value, false).thenAccept(isStored -> {});
+  }
+
+  @Override
+  public KringleFuture<Boolean> putIfAbsent(String key, T value) {
+    return write(key, value, true);
+  }
+
+  private KringleFuture<Boolean> write(String text, T value, boolean ifAbsent) {
+    Objects.requireNonNull(value, "the value is null");
+    return withKey(
+        text,
+        key -> {
+          Bytes bytes = encode(value);
+          if (bytes.size() > KringleCaches.MAX_VALUE_BYTES) {
+            return calls.failed(rejected(key, bytes));
+          }
+          return ask("cache_put", new CacheMessage.Put(key, bytes, retention, ifAbsent))
+              .whenComplete((written, failure) -> caches.writes.add(key))
+              .thenCompose(written -> isStored(key, bytes, written.outcome()));
+        });
+  }
+
+  private KringleFuture<Boolean> isStored(CacheKey key, Bytes value, Outcome outcome) {
+    if (outcome == Outcome.STORED) {
+      counters.puts.increment();
+    }
+    return outcome == Outcome.NO_ROOM
+        ? calls.failed(rejected(key, value))
+        : completed(outcome == Outcome.STORED);
+  }
+
+  /** Counts a value that is not stored, and returns the reason. */
+  KringleException rejected(CacheKey key, Bytes value) {
+    counters.rejections.increment();
+    String subject = "the value of " + key + " is not stored: it has " + value.size() + " bytes, ";
+    return value.size() > KringleCaches.MAX_VALUE_BYTES
+        ? new KringleException(
+            KringleException.Kind.TOO_LARGE, subject + "more than " + KringleCaches.MAX_VALUE_BYTES)
+        : new KringleException(
+            KringleException.Kind.NO_SPACE,
+            subject
+                + "and its range of the ring has no room for that. Raise the cache's maximum size"
+                + " or caches.budget, free space on the members, or use at most "
+                + CacheMessage.MAX_CACHES
+                + " caches");
+  }
+
+  @Override
+  public KringleFuture<Boolean> invalidate(String text) {
+    return withKey(
+        text,
+        key ->
+            ask("cache_invalidate", new CacheMessage.Invalidate(key, 0))
+                .whenComplete((applied, failure) -> caches.writes.add(key))
+                .thenApply(
+                    applied -> {
+                      counters.invalidations.increment();
+                      return applied.found();
+                    }));
+  }
+
+  @Override
+  public KringleFuture<Long> clear() {
+    return calls
+        .<Long>ask(
+            "cache_manage", (stack, done) -> stack.layer(CachesLayer.class).clear(name, done))
+        .whenComplete((count, failure) -> caches.writes.addToAll());
+  }
+
+  @Override
+  public CacheStats stats() {
+    return counters.snapshot();
+  }
+}

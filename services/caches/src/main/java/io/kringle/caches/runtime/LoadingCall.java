@@ -1,0 +1,167 @@
+package io.kringle.caches.runtime;
+
+import io.kringle.KringleCache;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.protocol.CachesLayer;
+import io.kringle.caches.protocol.Loads;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One call that has missed: runs its loader when its turn comes, and converts the result. */
+final class LoadingCall<T> {
+
+  private final LiveCache<T> cache;
+  private final CacheKey key;
+  private final Supplier<CompletionStage<T>> loader;
+
+  /** The keys whose loads are waiting for this call. */
+  private final List<CacheKey> outer;
+
+  /** The results of the latest run of the loader. */
+  private volatile @Nullable T loaded;
+
+  private volatile @Nullable KringleException failure;
+
+  /** Whether the call has failed, so that a loader that still waits for a thread is skipped. */
+  private volatile boolean hasEnded;
+
+  private int unreadable;
+
+  /** Must be created on the caller's thread. */
+  LoadingCall(LiveCache<T> cache, CacheKey key, Supplier<CompletionStage<T>> loader) {
+    this.cache = cache;
+    this.key = key;
+    this.loader = loader;
+    outer = cache.caches.loading.get();
+    if (outer.contains(key)) {
+      throw new IllegalArgumentException("the load of " + key + " needs its own value");
+    }
+  }
+
+  // Justification for the broad catch: the exception goes to the caller.
+  @SuppressWarnings("IllegalCatch")
+  static <T> CompletionStage<T> stageOf(KringleCache.Loader<? extends T> loader, String key) {
+    try {
+      return CompletableFuture.completedFuture(loader.load(key));
+    } catch (Exception thrown) {
+      return CompletableFuture.failedFuture(thrown);
+    }
+  }
+
+  KringleFuture<T> start() {
+    return cache
+        .calls
+        .<Loads.Loaded>ask(
+            (stack, done) ->
+                stack
+                    .layer(CachesLayer.class)
+                    .loads()
+                    .get(
+                        key,
+                        cache.retention,
+                        cache.options.loadTimeout(),
+                        result -> submit(stack, result),
+                        done))
+        .exceptionallyCompose(
+            thrown -> {
+              hasEnded = true;
+              return cache.calls.failed(
+                  Objects.requireNonNullElse(failure, ApiFailures.of(thrown)));
+            })
+        .thenCompose(this::convert);
+  }
+
+  /**
+   * A nested load gets a thread at once, because the loads that wait for it may have all others.
+   */
+  private void submit(ProtocolStack stack, Consumer<Result<Bytes>> done) {
+    Runnable run = () -> run(result -> cache.calls.enter(stack, () -> done.accept(result)));
+    if (!outer.isEmpty()) {
+      cache.caches.context.handlers().run(cache.loaderName(), run);
+    } else if (!cache.tryQueue(run)) {
+      String reason = "too many loads wait for a thread, because " + cache.loaderName() + " hangs";
+      cache.calls.enter(stack, () -> done.accept(Result.failed(Failure.Kind.OVERLOADED, reason)));
+    }
+  }
+
+  private void run(Consumer<Result<Bytes>> done) {
+    if (hasEnded) {
+      return;
+    }
+    cache.counters.loads.increment();
+    ThreadLocal<List<CacheKey>> loading = cache.caches.loading;
+    List<CacheKey> before = loading.get();
+    loading.set(Stream.concat(outer.stream(), Stream.of(key)).toList());
+    try {
+      Handlers.call(
+          () ->
+              Handlers.stageOf(loader)
+                  .whenComplete(
+                      (value, thrown) ->
+                          done.accept(thrown == null ? encode(value) : refused(thrown))),
+          error -> done.accept(refused(error)));
+    } finally {
+      loading.set(before);
+    }
+  }
+
+  private Result<Bytes> encode(@Nullable T value) {
+    if (value == null) {
+      return refused(new NullPointerException("it returned null"));
+    }
+    try {
+      Bytes bytes = cache.encode(value);
+      loaded = value;
+      return Result.ok(bytes);
+    } catch (IllegalArgumentException unwritable) {
+      return failed(ApiFailures.invalid(unwritable));
+    }
+  }
+
+  private Result<Bytes> refused(Throwable thrown) {
+    Throwable cause = ApiFailures.cause(thrown);
+    String reason = "the loader of " + key + " failed: " + ApiFailures.reason(cause);
+    return failed(new KringleException(KringleException.Kind.REFUSED, reason, cause));
+  }
+
+  private Result<Bytes> failed(KringleException exception) {
+    cache.counters.loadFailures.increment();
+    failure = exception;
+    return Result.failed(Failure.Kind.REFUSED, "the loader of " + key + " failed");
+  }
+
+  private KringleFuture<T> convert(Loads.Loaded result) {
+    if (result.source() == Loads.Source.SHARED) {
+      return cache.decode(key, result.value()).map(cache::completed).orElseGet(() -> retry(result));
+    }
+    if (result.source() == Loads.Source.STORED) {
+      cache.counters.puts.increment();
+    } else {
+      String reason = String.valueOf(cache.rejected(key, result.value().bytes()).getMessage());
+      cache.counters.warn(cache.calls.nanos(), "Returning a loaded value, although " + reason);
+    }
+    return cache.completed(Objects.requireNonNull(loaded));
+  }
+
+  private KringleFuture<T> retry(Loads.Loaded result) {
+    if (++unreadable == KringleCache.MAX_LOADS) {
+      String reason = "other callers keep storing values for " + key + " that have another type";
+      return cache.calls.failed(new KringleException(KringleException.Kind.INVALID, reason));
+    }
+    return cache.discard(key, result.value()).thenCompose(done -> start());
+  }
+}

@@ -1,0 +1,1 @@
+io.kringle.caches.runtime.CachesFeature
