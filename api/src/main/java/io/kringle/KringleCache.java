@@ -10,8 +10,8 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * CacheOptions options = CacheOptions.DEFAULT.withTtl(Duration.ofHours(1)).withMaxBytes(50 << 20);
- * KringleCache<Price> prices = node.caches().cache("prices", Price.class, options);
- * Price price = prices.get("apple", database::findPrice).await();
+ * KringleCache<String> pages = node.caches().cache("pages", String.class, options);
+ * String page = pages.get("index.html", name -> Files.readString(Path.of(name))).await();
  * }</pre>
  *
  * <p>An entry may be evicted at any time. Otherwise a read sees every write and invalidation that

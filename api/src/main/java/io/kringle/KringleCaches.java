@@ -6,9 +6,9 @@ import java.util.List;
  * Provides the caches that all nodes of a ring share. Thread-safe.
  *
  * <pre>{@code
- * KringleCache<Price> prices = node.caches().cache("prices", Price.class);
- * Price price = prices.get("apple", database::findPrice).await();
- * prices.invalidate("apple").await();
+ * KringleCache<String> pages = node.caches().cache("pages", String.class);
+ * String page = pages.get("index.html", name -> Files.readString(Path.of(name))).await();
+ * pages.invalidate("index.html").await();
  * }</pre>
  *
  * <p>All caches together have a budget on each member, {@code caches.budget}. At the budget, the

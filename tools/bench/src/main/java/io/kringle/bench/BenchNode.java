@@ -19,6 +19,10 @@ final class BenchNode {
       switch (NodeRole.valueOf(given[0])) {
         case PLAIN -> {}
         case LEASE_HOLDER -> commands = LeaseBenchmark.holder(node);
+        case CACHE_READER -> {
+          TaskBenchmark.work(node);
+          commands = CacheBenchmark.reader(node);
+        }
         case SERVER -> CallBenchmark.serve(node);
         case SUBSCRIBER -> commands = TopicBenchmark.subscriber(node);
         case WORKER -> TaskBenchmark.work(node);

@@ -32,7 +32,7 @@ public final class TaskBenchmark {
   private static final int KEYS = 10_000;
   private static final int CONCURRENCY = 256;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
-  private static final String QUEUE = "queue";
+  static final String QUEUE = "queue";
   private static final String DEFAULTS =
       "--durability os --in-flight 1,64 --warm-up 4 --rounds 5"
           + " --millis 1500 --yardsticks true --waiting 0";

@@ -56,7 +56,8 @@ final class InvariantDocsTest {
         "docs/internals/backup.md",
         "docs/internals/topics.md",
         "docs/internals/tasks.md",
-        "docs/internals/leases.md"
+        "docs/internals/leases.md",
+        "docs/internals/caches.md"
       })
   void everyInvariantNamesExistingTests(String document) throws IOException {
     Map<String, String> sources = sources();

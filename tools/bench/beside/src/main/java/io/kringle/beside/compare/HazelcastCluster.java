@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 
 /** Measures an embedded Hazelcast member, with one synchronous and one asynchronous backup. */
 final class HazelcastCluster implements Cluster {
+  final HazelcastInstance instance;
   private final IMap<String, byte[]> map;
   private final ITopic<byte[]> topic;
 
@@ -35,7 +36,7 @@ final class HazelcastCluster implements Cluster {
     join.getTcpIpConfig().setEnabled(true).addMember(Deployment.forAllMembers(deployment::address));
     config.getMapConfig("records").setBackupCount(1).setAsyncBackupCount(1);
 
-    HazelcastInstance instance = Hazelcast.newHazelcastInstance(config);
+    instance = Hazelcast.newHazelcastInstance(config);
     Deployment.await("three members", () -> instance.getCluster().getMembers().size() == MEMBERS);
     map = instance.getMap("records");
     topic = instance.getTopic(TOPIC);
