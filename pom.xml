@@ -110,6 +110,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
     <shedlock.version>7.7.0</shedlock.version>
+    <spring-session.version>3.5.7</spring-session.version>
     <boot4.version>4.2.0</boot4.version>
 
     <!-- What it is tested with. -->
@@ -477,6 +478,16 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-web</artifactId>
         <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-security</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.session</groupId>
+        <artifactId>spring-session-core</artifactId>
+        <version>${spring-session.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>

@@ -2,8 +2,13 @@ import io.kringle.Kringle;
 import io.kringle.samples.shop.ShopApplication;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -17,8 +22,45 @@ final class StarterCheck {
       expect(second, "/prices/kringle", get(first, "/prices/kringle"));
       expect(second, "/actuator/health/kringle", "\"problems\"");
       expect(first, "/actuator/metrics/kringle.operation", "kringle.node");
+      checkSessions(first, second);
     }
     System.out.println("the starter works under Spring Boot " + SpringBootVersion.getVersion());
+  }
+
+  /** Logs in at one instance, and is known at the other. */
+  private static void checkSessions(
+      ConfigurableApplicationContext first, ConfigurableApplicationContext second)
+      throws IOException {
+    HttpURLConnection form = open(first, "/login");
+    String anonymous = find("(SHOP=[^;]+);.*SameSite=Strict", form.getHeaderField("Set-Cookie"));
+    String token = find("name=\"_csrf\"[^>]* value=\"([^\"]+)", read(form));
+
+    HttpURLConnection login = open(second, "/login");
+    login.setRequestProperty("Cookie", anonymous);
+    login.setDoOutput(true);
+    login
+        .getOutputStream()
+        .write(("username=ada&password=secret&_csrf=" + token).getBytes(StandardCharsets.UTF_8));
+    HttpURLConnection account = open(first, "/account");
+    account.setRequestProperty("Cookie", find("(SHOP=[^;]+)", login.getHeaderField("Set-Cookie")));
+    find("(Hello, ada)", read(account));
+
+    // The sample's timeout is an hour, and the id from before the login is gone.
+    List<Long> minutes = new ArrayList<>();
+    first
+        .getBean(Kringle.class)
+        .store()
+        .forEach(".session/shop/", entry -> minutes.add(entry.timeToLive().get().toMinutes()))
+        .await();
+    find("^.(5\\d|60).$", minutes.toString());
+  }
+
+  private static String find(String regex, String text) {
+    Matcher matcher = Pattern.compile(regex).matcher(String.valueOf(text));
+    if (!matcher.find()) {
+      throw new AssertionError("expected " + regex + " in " + text);
+    }
+    return matcher.group(1);
   }
 
   private static ConfigurableApplicationContext start(String seeds) {
@@ -28,6 +70,9 @@ final class StarterCheck {
         "--spring.main.banner-mode=off",
         "--logging.level.root=error",
         "--management.endpoint.health.status.http-mapping.out-of-service=200",
+        "--spring.security.user.password=secret",
+        "--server.servlet.session.cookie.name=SHOP",
+        "--server.servlet.session.cookie.same-site=strict",
         "--kringle.client=" + !seeds.isEmpty(),
         "--kringle.stop-timeout=PT1S",
         "--kringle.store.timeout=1m",
@@ -44,8 +89,20 @@ final class StarterCheck {
 
   private static String get(ConfigurableApplicationContext instance, String path)
       throws IOException {
+    return read(open(instance, path));
+  }
+
+  private static HttpURLConnection open(ConfigurableApplicationContext instance, String path)
+      throws IOException {
     String port = instance.getEnvironment().getProperty("local.server.port");
-    try (InputStream body = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+    HttpURLConnection connection =
+        (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    connection.setInstanceFollowRedirects(false);
+    return connection;
+  }
+
+  private static String read(HttpURLConnection connection) throws IOException {
+    try (InputStream body = connection.getInputStream()) {
       return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

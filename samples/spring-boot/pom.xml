@@ -14,7 +14,7 @@
   <artifactId>kringle-samples-spring-boot</artifactId>
 
   <name>Kringle Spring Boot sample</name>
-  <description>A web shop whose instances are clients of a ring, and share a cache, a lock and a task queue.</description>
+  <description>A web shop whose instances are clients of a ring, and share sessions, a cache, a lock and a task queue.</description>
 
   <properties>
     <publish.skip>true</publish.skip>
@@ -34,6 +34,14 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-security</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-core</artifactId>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

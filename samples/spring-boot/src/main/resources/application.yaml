@@ -6,6 +6,11 @@ kringle:
       prices:
         time-to-live: 1h
 
+spring:
+  application.name: shop
+  security.user.name: ada
+  session.timeout: 1h
+
 server:
   address: 127.0.0.1
 

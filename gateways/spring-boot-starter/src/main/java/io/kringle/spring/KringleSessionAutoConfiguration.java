@@ -1,0 +1,79 @@
+package io.kringle.spring;
+
+import io.kringle.Kringle;
+import io.kringle.spring.session.KringleSessionProperties;
+import io.kringle.spring.session.KringleSessionRepository;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Keeps the HTTP sessions of a servlet application in the replicated store, if the application has
+ * Spring Session but no repository. Spring Boot then configures the cookie and the filter.
+ */
+@AutoConfiguration(
+    after = KringleAutoConfiguration.class,
+    beforeName = {KringleSessionAutoConfiguration.BOOT_3, KringleSessionAutoConfiguration.BOOT_4})
+@ConditionalOnClass(SessionRepository.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnBean(Kringle.class)
+@ConditionalOnMissingBean(SessionRepository.class)
+// Spring Boot defines the beans of these repositories too late for the condition above.
+@ConditionalOnMissingClass({
+  "org.springframework.session.data.mongo.MongoIndexedSessionRepository",
+  "org.springframework.session.data.redis.RedisSessionRepository",
+  "org.springframework.session.hazelcast.HazelcastIndexedSessionRepository",
+  "org.springframework.session.jdbc.JdbcIndexedSessionRepository"
+})
+@EnableConfigurationProperties(KringleSessionProperties.class)
+@EnableSpringHttpSession
+public final class KringleSessionAutoConfiguration {
+  static final String BOOT_3 =
+      "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration";
+  static final String BOOT_4 =
+      "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration";
+
+  @Bean
+  KringleSessionRepository sessionRepository(
+      Kringle node, KringleSessionProperties properties, ApplicationContext context) {
+    ClassLoader loader = Objects.requireNonNull(context.getClassLoader());
+    if (!ClassUtils.isPresent(BOOT_3, loader) && !ClassUtils.isPresent(BOOT_4, loader)) {
+      throw new IllegalStateException(
+          "Add the dependency org.springframework.boot:spring-boot-session. Without it, Spring Boot"
+              + " 4 ignores properties of the session cookie, such as secure and same-site.");
+    }
+    List<String> packages = new ArrayList<>(properties.allowedPackages());
+    if (AutoConfigurationPackages.has(context)) {
+      packages.addAll(AutoConfigurationPackages.get(context));
+    }
+    Environment environment = context.getEnvironment();
+    String timeout =
+        environment.getProperty(
+            "spring.session.timeout",
+            environment.getProperty("server.servlet.session.timeout", "30m"));
+    return new KringleSessionRepository(
+        node.store(),
+        properties.namespace().isEmpty()
+            ? environment.getProperty("spring.application.name", "application")
+            : properties.namespace(),
+        DurationStyle.detectAndParse(timeout, ChronoUnit.SECONDS),
+        packages,
+        loader);
+  }
+}

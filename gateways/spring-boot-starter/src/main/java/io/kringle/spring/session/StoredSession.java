@@ -1,0 +1,87 @@
+package io.kringle.spring.session;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The value of a session's record. Attributes stay serialized, so that an instance preserves those
+ * that it cannot read. The id is a secret, and is not part of the value.
+ *
+ * @param timeout negative if the session never expires
+ */
+record StoredSession(
+    Instant created, Instant accessed, Duration timeout, Map<String, byte[]> attributes) {
+  private static final int FORMAT = 1;
+  private static final Duration MIN_TIME_TO_LIVE = Duration.ofMillis(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
+
+  StoredSession {
+    if (timeout.isNegative()) {
+      timeout = Duration.ofSeconds(-1);
+    } else if (timeout.compareTo(MAX_TIMEOUT) > 0) {
+      timeout = MAX_TIMEOUT;
+    }
+    attributes = Map.copyOf(attributes);
+  }
+
+  boolean isExpired() {
+    return !timeout.isNegative() && !Instant.now().isBefore(accessed.plus(timeout));
+  }
+
+  Optional<Duration> timeToLive() {
+    return timeout.isNegative()
+        ? Optional.empty()
+        : Optional.of(timeout.compareTo(MIN_TIME_TO_LIVE) < 0 ? MIN_TIME_TO_LIVE : timeout);
+  }
+
+  byte[] encode() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      out.writeByte(FORMAT);
+      out.writeLong(created.toEpochMilli());
+      out.writeLong(accessed.toEpochMilli());
+      out.writeLong(timeout.toMillis());
+      for (Map.Entry<String, byte[]> attribute : attributes.entrySet()) {
+        out.writeUTF(attribute.getKey());
+        out.writeInt(attribute.getValue().length);
+        out.write(attribute.getValue());
+      }
+    } catch (IOException tooLong) {
+      throw new IllegalArgumentException(
+          "the name of a session attribute exceeds 65535 bytes; use a shorter one", tooLong);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Returns empty if the bytes are not a session. */
+  static Optional<StoredSession> decode(byte[] bytes) {
+    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+      if (in.readByte() != FORMAT) {
+        return Optional.empty();
+      }
+      Instant created = Instant.ofEpochMilli(in.readLong());
+      Instant accessed = Instant.ofEpochMilli(in.readLong());
+      Duration timeout = Duration.ofMillis(in.readLong());
+      Map<String, byte[]> attributes = new HashMap<>();
+      while (in.available() > 0) {
+        String name = in.readUTF();
+        int length = in.readInt();
+        if (length < 0 || length > in.available()) {
+          return Optional.empty();
+        }
+        attributes.put(name, in.readNBytes(length));
+      }
+      return Optional.of(new StoredSession(created, accessed, timeout, attributes));
+    } catch (IOException malformed) {
+      return Optional.empty();
+    }
+  }
+}
