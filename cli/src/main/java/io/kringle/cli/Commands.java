@@ -3,6 +3,7 @@ package io.kringle.cli;
 import io.kringle.cli.backup.BackupCommand;
 import io.kringle.cli.backup.RestoreCommand;
 import io.kringle.cli.blobs.BlobCommand;
+import io.kringle.cli.caches.CacheCommand;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
 import io.kringle.cli.leases.LeaseCommand;
@@ -65,6 +66,7 @@ final class Commands {
           method(StoreCommands.class, "count"),
           LoadCommand.class,
           WatchCommand.class,
+          CacheCommand.class,
           method(TopicCommands.class, "publish"),
           SubscribeCommand.class,
           TopicCommand.class,

@@ -3,6 +3,8 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.caches.http.CachePaths;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +104,23 @@ class CommandsOnARealNodeTest {
     assertThat(output("fence", "guarded", "--json")).isEqualTo("{\"key\":\"guarded\",\"fence\":6}");
     assertThat(output("fence", "guarded", "--remove")).isEqualTo("none");
     assertThat(run("delete", "guarded", "--fence", "4")).isEqualTo(Exit.DONE);
+  }
+
+  @Test
+  void cachesAreListedAndCleared() {
+    assertThat(output("cache", "list")).isEqualTo("no caches");
+    NodeClient client = new NodeClient(URI.create("http://" + node.http()));
+    client.put(CachePaths.ENTRY, "prices", "a").param("max-bytes", 1 << 20).body("7").send();
+    client.put(CachePaths.ENTRY, "pages", "a").body("text").send();
+    List.of("a", "b").forEach(key -> client.get(CachePaths.ENTRY, "prices", key).exchange());
+
+    assertThat(output("cache", "list"))
+        .containsPattern("\npages +1 +\\d+ B +- +0 +- +0\nprices +1 +\\d+ B +1.0 MiB +2 +50.0% +0");
+    assertThat(output("cache", "list", "pr", "--json"))
+        .startsWith("{\"caches\":[{\"name\":\"prices\",\"entries\":1,");
+    assertThat(run("cache", "clear", "")).isEqualTo(Exit.USAGE);
+    assertThat(output("cache", "clear", "prices")).isEqualTo("removed 1 entry");
+    assertThat(output("cache", "clear", "pages", "--json")).isEqualTo("{\"removed\":1}");
   }
 
   @Test

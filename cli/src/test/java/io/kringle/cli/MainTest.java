@@ -81,6 +81,7 @@ class MainTest {
             "subscribe",
             "topic",
             "watch",
+            "cache",
             "anycast",
             "call",
             "serve",

@@ -211,6 +211,7 @@ class OperatingANodeTest {
             .toList();
     assertThat(used).hasSizeGreaterThan(30);
 
+    client().put("/v1/caches/prices/apple").body("7").send();
     client().post("/v1/queues/mail/tasks").body("x").send();
     try (var member = client().get("/v1/topics/orders").param("group", "mail").stream()) {
       assertThat(member).isNotNull();

@@ -1,7 +1,9 @@
 package io.kringle.cli.demo;
 
+import io.kringle.CacheOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.KringlePool;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSaga;
@@ -28,12 +30,14 @@ final class DemoShop implements AutoCloseable {
   private static final int TICKS_PER_ORDER = 15;
   private static final int MAX_TICKS_IN_FLIGHT = 50;
   private static final Duration ORDER_TTL = Duration.ofMinutes(10);
+  private static final Duration PRICE_TTL = Duration.ofSeconds(10);
   private static final Duration LEASE_TTL = Duration.ofSeconds(10);
 
   private final Kringle node;
   private final KringleQueue<Order> receipts;
   private final KringleSaga<Order> checkouts;
   private final KringlePool ovens;
+  private final KringleCache<Integer> prices;
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final Semaphore inFlight = new Semaphore(MAX_TICKS_IN_FLIGHT);
   private final Random random = new Random(1);
@@ -47,6 +51,7 @@ final class DemoShop implements AutoCloseable {
     receipts = node.tasks().queue("receipts", Order.class);
     checkouts = node.sagas().saga("checkout", Order.class);
     ovens = node.leases().pool("ovens");
+    prices = node.caches().cache("prices", Integer.class, CacheOptions.DEFAULT.withTtl(PRICE_TTL));
   }
 
   void open() {
@@ -98,6 +103,7 @@ final class DemoShop implements AutoCloseable {
     for (int views = random.nextInt(4); views > 0; views--) {
       node.store().get("shop/views/" + pastry);
     }
+    prices.get(pastry, name -> 20 + name.length());
     node.store()
         .increment("shop/views/" + pastry, 1)
         .whenComplete((sum, failure) -> inFlight.release());

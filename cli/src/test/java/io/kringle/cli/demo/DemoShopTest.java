@@ -25,6 +25,8 @@ final class DemoShopTest {
                     .contains("receipts", "reports", "deliveries");
                 assertThat(node.leases().status("bookkeeper").await()).isPresent();
                 assertThat(node.sagas().names().await()).contains("checkout");
+                assertThat(node.caches().list("prices").await())
+                    .anyMatch(cache -> cache.hits() > 0);
               });
     }
   }

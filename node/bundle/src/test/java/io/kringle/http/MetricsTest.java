@@ -72,6 +72,7 @@ final class MetricsTest extends GatewayFixture {
     get("/v1/kv/a");
     get("/v1/kv/none");
     get("/v1/kv");
+    put("/v1/caches/c/a", "v");
     byte[] request = "x".getBytes(StandardCharsets.UTF_8);
     try (var offered = node.services().service("echo").handle((same, context) -> same)) {
       assertThat(offered).isNotNull();

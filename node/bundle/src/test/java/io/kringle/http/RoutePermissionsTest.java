@@ -51,6 +51,11 @@ class RoutePermissionsTest {
       DELETE /v1/fences/{key...} write
       POST /v1/kv:batch read,write
       GET /v1/watch read
+      GET /v1/caches monitor
+      DELETE /v1/caches/{cache} write
+      GET /v1/caches/{cache}/{key...} read
+      PUT /v1/caches/{cache}/{key...} write
+      DELETE /v1/caches/{cache}/{key...} write
       GET /v1/topics monitor
       GET /v1/topics/{topic}/status read
       DELETE /v1/topics/{topic} -
@@ -256,6 +261,7 @@ class RoutePermissionsTest {
           "/v1/leases",
           "/v1/pools",
           "/v1/singletons",
+          "/v1/caches",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");

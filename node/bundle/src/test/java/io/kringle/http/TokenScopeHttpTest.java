@@ -62,6 +62,7 @@ final class TokenScopeHttpTest {
       succeed("PUT", "/v1/queues/" + name + "/schedules/" + name + "?every=1h", name);
       succeed("PUT", "/v1/sagas/" + name + "/" + name, name);
       succeed("POST", "/v1/leases/" + name + "?ttl=1h", "");
+      succeed("PUT", "/v1/caches/" + name + "/key", name);
       succeed("PUT", "/v1/pools/" + name + "/resources/" + name, "");
       node.singletons().run(name, 1, slot -> () -> {});
       Await.await().until(() -> !node.singletons().list(name, "", 1).await().isEmpty());
@@ -105,13 +106,20 @@ final class TokenScopeHttpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/v1/leases", "/v1/pools", "/v1/singletons"})
-  void leasesAreListedOnlyUnderAPermittedPrefix(String list) {
+  @ValueSource(strings = {"/v1/leases", "/v1/pools", "/v1/singletons", "/v1/caches"})
+  void leasesAndCachesAreListedOnlyUnderAPermittedPrefix(String list) {
     assertThat(send(root, "GET", list, "").body()).contains(SECRET);
     assertThat(send(limited, "GET", list + "?prefix=d", "").statusCode()).isEqualTo(403);
     assertThat(send(limited, "GET", list + "?prefix=de", "").body())
         .contains("demo")
         .doesNotContain(SECRET);
+  }
+
+  @Test
+  void aCacheIsGuardedByItsNameAndNotByItsKeys() {
+    assertThat(send(limited, "PUT", "/v1/caches/demo/other", "").statusCode()).isEqualTo(204);
+    assertProblem(send(limited, "PUT", "/v1/caches/secret/demo", ""), 403);
+    assertProblem(send(token(root, ", 'keys': ['de']"), "GET", "/v1/caches/demo/demo", ""), 403);
   }
 
   @Test

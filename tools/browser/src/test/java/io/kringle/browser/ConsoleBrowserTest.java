@@ -15,6 +15,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
@@ -266,6 +267,22 @@ final class ConsoleBrowserTest {
   }
 
   @Test
+  void aCacheShowsItsHitRateAndIsCleared() {
+    KringleCache<String> cache = node.caches().cache(MARKUP, String.class);
+    cache.put("a", "v").await();
+    List.of("a", "a", "a", "b").forEach(key -> cache.get(key).await());
+
+    signIn(admin, "caches");
+    assertShownAsText("tbody");
+    assertThat(page.locator("tbody")).containsText("75.0%");
+    button("Clear").click();
+    page.locator("dialog button").getByText("Clear").click();
+
+    assertThat(page.getByText("Entries removed: 1")).isVisible();
+    assertThat(cache.get("a").await()).isEmpty();
+  }
+
+  @Test
   void markupInAKeyAMessageOrATaskIsShownAsText() {
     node.store().put(MARKUP, MARKUP).await();
     signIn(admin, "keys?prefix=%3Cimg");
@@ -340,7 +357,8 @@ final class ConsoleBrowserTest {
   @Test
   void everyRegisteredPageLoadsAndFitsAPhone() throws IOException {
     String[] titles = {
-      "Ring", "Clients", "Keys", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs", "Visits"
+      "Ring", "Clients", "Keys", "Caches", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs",
+      "Visits"
     };
     node.store().increment("visits", 42).await();
     page.setViewportSize(375, 700);
