@@ -160,10 +160,18 @@ public interface KringleMap<V> {
       String key, Function<Optional<V>, Update<V>> change);
 
   /**
-   * Adds to a counter, like {@link KringleStore#increment}. The counter is stored as decimal text
-   * whatever the codec; a map of {@code Long} with a JSON codec reads it as its value.
+   * Adds to a counter, like {@link KringleStore#increment(String, long)}. The counter is stored as
+   * decimal text whatever the codec; a map of {@code Long} with a JSON codec reads it as its value.
    */
   KringleFuture<Long> increment(String key, long delta);
+
+  /**
+   * Adds to a counter, and makes it expire if it is new, like {@link KringleStore#increment(String,
+   * long, Duration)}.
+   *
+   * @param timeToLive from 1 ms to 100 years
+   */
+  KringleFuture<Long> increment(String key, long delta, Duration timeToLive);
 
   /** Makes the current value expire after the given time; see {@link KringleStore#setExpiry}. */
   default KringleFuture<WriteResult> expire(String key, Duration timeToLive) {

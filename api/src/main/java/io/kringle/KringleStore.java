@@ -315,6 +315,15 @@ public interface KringleStore {
    */
   KringleFuture<Long> increment(String key, long delta);
 
+  /**
+   * Adds to a counter like {@link #increment(String, long)}, and makes a new counter expire. The
+   * time to live applies only if the key has no value, as after its expiry, and is set in the same
+   * atomic step. An existing counter keeps its expiry, or stays without one.
+   *
+   * @param timeToLive from 1 ms to 100 years
+   */
+  KringleFuture<Long> increment(String key, long delta, Duration timeToLive);
+
   /** Makes the current value expire after the given time; see {@link #setExpiry}. */
   default KringleFuture<WriteResult> expire(String key, Duration timeToLive) {
     return setExpiry(key, WriteCondition.NONE, Optional.of(timeToLive));

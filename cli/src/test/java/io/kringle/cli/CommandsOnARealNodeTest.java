@@ -136,6 +136,8 @@ class CommandsOnARealNodeTest {
     assertThat(run("expiry", "hits", "--ttl", "1h", "--remove")).isEqualTo(Exit.USAGE);
     assertThat(run("expiry", "hits", "--remove")).isEqualTo(Exit.DONE);
     assertThat(output("expiry", "hits")).isEqualTo("never");
+    assertThat(output("increment", "window", "--ttl", "1h")).isEqualTo("1");
+    assertThat(output("expiry", "window", "--json")).contains("\"ttlMillis\":");
   }
 
   @Test

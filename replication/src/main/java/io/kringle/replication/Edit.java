@@ -9,7 +9,7 @@ public sealed interface Edit {
 
   /**
    * Adds to the value, a 64-bit integer in decimal ASCII, and keeps expiry and content type. A key
-   * without a value counts as 0.
+   * without a value counts as 0, and gets the write's time to live.
    */
   record Increment(long delta) implements Edit {}
 

@@ -57,7 +57,14 @@ public record Write(
 
   /** Returns a write that adds to a counter. */
   public static Write increment(String key, long delta) {
-    return of(key, new Edit.Increment(delta));
+    return increment(key, delta, Optional.empty());
+  }
+
+  /** Returns a write that adds to a counter. The time to live applies if the key has no value. */
+  public static Write increment(String key, long delta, Optional<Duration> timeToLive) {
+    Optional<Edit> edit = Optional.of(new Edit.Increment(delta));
+    return new Write(
+        key, WriteCondition.NONE, Optional.empty(), timeToLive, Optional.empty(), edit, 0);
   }
 
   /** Returns an unconditional write that consists of an edit. */

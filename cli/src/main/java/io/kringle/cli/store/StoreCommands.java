@@ -174,9 +174,18 @@ public final class StoreCommands {
               paramLabel = "DELTA",
               defaultValue = "1",
               description = "The amount, which may be negative. Default: 1.")
-          long delta) {
+          long delta,
+      @Option(
+              names = "--ttl",
+              paramLabel = "TIME",
+              description =
+                  "If the key has no value, delete the new counter after this time, such as 90s.")
+          Optional<Duration> timeToLive) {
     NodeRequest request =
-        fence.addTo(node.client().post(StorePaths.COUNTER, key)).param("by", delta);
+        fence
+            .addTo(node.client().post(StorePaths.COUNTER, key))
+            .param("by", delta)
+            .param("ttl", timeToLive);
     node.print(request, StoreJson.Counter.class, counter -> String.valueOf(counter.value()));
   }
 

@@ -129,6 +129,8 @@ final class RecordHandlers {
     if (!text.matches("-?[0-9]{1,19}") || new BigInteger(text).bitLength() >= Long.SIZE) {
       throw badRequest("the parameter 'by' must be a 64-bit integer, was '" + text + "'");
     }
+    long delta = Long.parseLong(text);
+    Optional<Duration> ttl = request.query().duration("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
     KringleStore store = FenceHandlers.guardedStore(request);
     // The delta is not read from the body, so a client that sends it there must not add 1.
     return request.read(
@@ -136,10 +138,11 @@ final class RecordHandlers {
           if (body.length > 0) {
             throw badRequest("an increment has no body; pass the amount as ?by=N");
           }
-          return ok(
-              store
-                  .increment(key, Long.parseLong(text))
-                  .thenApply(value -> new StoreJson.Counter(key, value)));
+          CompletionStage<Long> sum =
+              ttl.isPresent()
+                  ? store.increment(key, delta, ttl.get())
+                  : store.increment(key, delta);
+          return ok(sum.thenApply(value -> new StoreJson.Counter(key, value)));
         });
   }
 

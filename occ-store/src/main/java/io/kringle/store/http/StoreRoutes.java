@@ -102,7 +102,7 @@ public final class StoreRoutes implements RouteProvider {
             .responseHeaders("ETag")
             .to(RecordHandlers::delete),
         post("incrementCounter", StorePaths.COUNTER, WRITE, "increments a [counter](#counters)")
-            .parameters(integer("by"))
+            .parameters(integer("by"), duration("ttl"))
             .statuses(200, 409, 412, 413, 415)
             .headers(FENCING_TOKEN)
             .returns(StoreJson.Counter.class)

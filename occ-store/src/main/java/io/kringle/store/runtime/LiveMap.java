@@ -213,6 +213,11 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   }
 
   @Override
+  public KringleFuture<Long> increment(String key, long delta, Duration timeToLive) {
+    return store.increment(storeKey(key), delta, timeToLive);
+  }
+
+  @Override
   public KringleFuture<WriteResult> setExpiry(
       String key, WriteCondition condition, Optional<Duration> timeToLive) {
     return store.setExpiry(storeKey(key), condition, timeToLive);

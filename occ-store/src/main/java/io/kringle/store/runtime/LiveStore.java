@@ -268,7 +268,17 @@ record LiveStore(
 
   @Override
   public KringleFuture<Long> increment(String key, long delta) {
-    Write write = Write.increment(Arguments.key(key), delta).guardedBy(token);
+    return add(key, delta, Optional.empty());
+  }
+
+  @Override
+  public KringleFuture<Long> increment(String key, long delta, Duration timeToLive) {
+    Objects.requireNonNull(timeToLive, "the time to live is null");
+    return add(key, delta, Optional.of(timeToLive));
+  }
+
+  private KringleFuture<Long> add(String key, long delta, Optional<Duration> timeToLive) {
+    Write write = Write.increment(Arguments.key(key), delta, timeToLive).guardedBy(token);
     return calls.ask(
         "increment",
         (stack, done) -> {

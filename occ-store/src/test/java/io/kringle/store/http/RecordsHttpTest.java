@@ -371,6 +371,14 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
+  void onlyTheFirstIncrementSetsTheTimeToLive() {
+    assertProblem(increment("window?ttl=0s", ""), 400);
+    increment("window?ttl=1h", "");
+    assertThat(json(increment("window?ttl=9h", "")).path("value").asLong()).isEqualTo(2);
+    assertThat(json(get("/v1/expiry/window")).path("ttlMillis").asLong()).isBetween(1L, 3_600_000L);
+  }
+
+  @Test
   void expiryIsReadSetAndRemovedWithoutTheValue() {
     String path = "/v1/expiry/session";
     assertProblem(get(path), 404);

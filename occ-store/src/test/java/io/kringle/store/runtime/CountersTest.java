@@ -1,9 +1,11 @@
 package io.kringle.store.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.KringleMap;
 import io.kringle.KringleStore;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -52,6 +54,36 @@ final class CountersTest {
       ring.run(Duration.ofSeconds(11));
       assertThat(ring.get(store.increment("n", -2), MINUTE)).isEqualTo(-2);
       assertThat(ring.get(store.get("n"), MINUTE).timeToLive()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTimeToLiveAppliesOnlyToTheIncrementThatCreatesTheCounter() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      KringleMap<Long> hits = ring.node(0).store().map("hits", Long.class);
+      for (int window = 0; window < 2; window++) {
+        assertThat(hits.increment("ada", 1, MINUTE).await()).isOne();
+        ring.run(Duration.ofSeconds(59));
+        assertThat(hits.increment("ada", 1, MINUTE).await()).isEqualTo(2);
+        ring.run(Duration.ofSeconds(1));
+      }
+      assertThat(hits.get("ada").await()).isEmpty();
+
+      hits.increment("ada", 1).await();
+      hits.increment("ada", 1, MINUTE).await();
+      assertThat(hits.getEntry("ada").await().timeToLive()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTimeToLiveOutOfRangeIsInvalidAndCountsNothing() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      KringleStore store = ring.node(0).store();
+      for (Duration wrong : List.of(Duration.ZERO, MINUTE.negated(), Duration.ofDays(40_000))) {
+        assertThatThrownBy(store.increment("n", 1, wrong)::await)
+            .hasFieldOrPropertyWithValue("kind", KringleException.Kind.INVALID);
+      }
+      assertThat(store.get("n").await().version()).isZero();
     }
   }
 

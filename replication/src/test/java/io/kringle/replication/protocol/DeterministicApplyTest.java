@@ -189,10 +189,13 @@ final class DeterministicApplyTest {
           case 1 -> WriteCondition.version(number.getAsLong());
           default -> WriteCondition.NONE;
         };
-    Optional<Duration> bootId =
+    Optional<Duration> timeToLive =
         random.nextInt(3) == 0
             ? Optional.empty()
             : Optional.of(Duration.ofSeconds(number.getAsLong(), random.nextInt(1_000_000_000)));
-    return new Write(key, condition, random.nextInt(5) == 0 ? Optional.empty() : value, bootId);
+    if (random.nextInt(4) == 0) {
+      return Write.increment(key, number.getAsLong(), timeToLive);
+    }
+    return new Write(key, condition, random.nextInt(5) == 0 ? Optional.empty() : value, timeToLive);
   }
 }

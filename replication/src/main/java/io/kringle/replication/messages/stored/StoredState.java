@@ -181,15 +181,13 @@ public record StoredState(
         touched(entryIndex, put.time(), remembered, lost, fenceAfter(write, outcome));
     if (outcome instanceof WriteOutcome.Incremented sum) {
       Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
-      return touched.next(sum.version(), counter, expires, contentType);
+      long end = value.isPresent() ? expires : end(put);
+      return touched.next(sum.version(), counter, end, contentType);
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return touched;
     }
-    long end =
-        write.is(Edit.KeepExpiry.class) && write.value().isPresent()
-            ? expires
-            : write.timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
+    long end = write.is(Edit.KeepExpiry.class) && write.value().isPresent() ? expires : end(put);
     Optional<String> type = write.value().flatMap(present -> write.contentType());
     return write.is(Edit.ExpiryOnly.class)
         ? touched.next(written.version(), value, end, contentType)
@@ -255,6 +253,11 @@ public record StoredState(
   /** Returns the next version; it saturates. */
   private static long after(long version) {
     return version == Long.MAX_VALUE ? version : version + 1;
+  }
+
+  /** Returns the expiry time that a write asks for. */
+  private static long end(Entry.Put put) {
+    return put.write().timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
   }
 
   /**

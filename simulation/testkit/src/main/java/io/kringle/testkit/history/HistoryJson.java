@@ -87,6 +87,7 @@ final class HistoryJson {
       json.put("value", expire.value());
     } else if (call instanceof Increment increment) {
       json.put("delta", increment.delta());
+      increment.label().ifPresent(label -> json.put("label", label));
     } else if (call instanceof SetExpiry set) {
       json.put("label", set.label());
     }
@@ -145,7 +146,10 @@ final class HistoryJson {
           case "get" -> new Get();
           case "get_stale" -> new GetStale();
           case "expire" -> new Expire(arguments.text("value"));
-          case "increment" -> new Increment(arguments.number("delta"));
+          case "increment" ->
+              new Increment(
+                  arguments.number("delta"),
+                  arguments.has("label") ? Optional.of(arguments.text("label")) : Optional.empty());
           case "set_expiry" -> new SetExpiry(arguments.text("label"));
           case "put" -> new Write(Optional.of(arguments.text("value")), condition(arguments));
           case "delete" -> new Write(Optional.empty(), condition(arguments));

@@ -57,8 +57,8 @@ public record Operation(
    * The expiry of a value, which the store may delete from {@link Operation#invoked} on. No client
    * requests it, and its outcome is always {@link Unknown}.
    *
-   * @param value the value of the {@link Write}, or the label of the {@link SetExpiry}, that set
-   *     the expiry; no other operation on this key has it
+   * @param value the value of the {@link Write}, or the label of the {@link SetExpiry} or {@link
+   *     Increment}, that set the expiry; no other operation on this key has it
    */
   public record Expire(String value) implements Call {}
 
@@ -68,8 +68,15 @@ public record Operation(
   /**
    * Adds to a decimal value, or to 0 if there is none, and keeps the expiry. The outcome is a
    * {@link Conflict} if the value or the sum is not a 64-bit integer.
+   *
+   * @param label identifies in an {@link Expire} the expiry that it sets if there is no value
    */
-  public record Increment(long delta) implements Call {}
+  public record Increment(long delta, Optional<String> label) implements Call {
+    /** Creates an increment that sets no expiry. */
+    public Increment(long delta) {
+      this(delta, Optional.empty());
+    }
+  }
 
   /**
    * Replaces or removes the expiry of the current value. The outcome is a {@link Conflict} if there

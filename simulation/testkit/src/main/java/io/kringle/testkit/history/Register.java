@@ -80,12 +80,13 @@ record Register(
       return refused(outcome);
     }
     Optional<String> written = Optional.of(Long.toString(sum));
+    Optional<String> newExpiry = value.isPresent() ? expiry : increment.label();
     if (outcome instanceof Incremented seen) {
       return seen.value() == sum
-          ? changed(new Written(seen.version()), written, expiry)
+          ? changed(new Written(seen.version()), written, newExpiry)
           : Optional.empty();
     }
-    return changed(outcome, written, expiry);
+    return changed(outcome, written, newExpiry);
   }
 
   private Optional<Register> refused(Outcome outcome) {

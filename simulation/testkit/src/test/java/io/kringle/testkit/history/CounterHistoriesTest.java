@@ -73,6 +73,16 @@ class CounterHistoriesTest {
   }
 
   @Test
+  void anIncrementSetsAnExpiryOnlyIfItFindsNoValue() {
+    add(new Increment(1, Optional.of("first")), new Incremented(1, 1));
+    add(new Increment(1, Optional.of("second")), new Incremented(2, 2));
+    add(new Expire("second"), new Unknown());
+    assertThat(mayRead(3, null)).isFalse();
+    add(new Expire("first"), new Unknown());
+    assertThat(mayRead(3, null)).isTrue();
+  }
+
+  @Test
   void anExpirySurvivesAnIncrementButNotItsRemoval() {
     assertThat(mayFollow(new SetExpiry("soon"), new Written(1))).as("without a value").isFalse();
     add(new Increment(1), new Incremented(1, 1));

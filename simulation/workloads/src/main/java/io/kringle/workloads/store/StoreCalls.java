@@ -140,6 +140,13 @@ final class StoreCalls {
     return send(at, new Increment(delta), io.kringle.replication.Write.increment(key, delta));
   }
 
+  Request increment(SimulatedProcess<StackNode> at, String key, long delta, Duration timeToLive) {
+    return send(
+        at,
+        new Increment(delta, Optional.of(newValue())),
+        io.kringle.replication.Write.increment(key, delta, Optional.of(timeToLive)));
+  }
+
   Request setExpiry(SimulatedProcess<StackNode> at, String key, Optional<Duration> timeToLive) {
     return send(
         at,
@@ -174,14 +181,20 @@ final class StoreCalls {
       String key, Call call, Outcome outcome, Optional<Duration> timeToLive) {
     List<Observation> notes = new ArrayList<>();
     notes.add(new Observation(key, call, outcome));
-    boolean isThere = outcome instanceof Written || outcome instanceof Unknown;
+    boolean isThere =
+        outcome instanceof Written || outcome instanceof Incremented || outcome instanceof Unknown;
     if (isThere && timeToLive.isPresent()) {
       Duration min = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
-      String label =
-          call instanceof SetExpiry set ? set.label() : ((Write) call).value().orElseThrow();
-      notes.add(new Observation(key, new Expire(label), new Unknown(), min));
+      notes.add(new Observation(key, new Expire(expiryLabel(call)), new Unknown(), min));
     }
     return notes;
+  }
+
+  private static String expiryLabel(Call call) {
+    if (call instanceof Increment increment) {
+      return increment.label().orElseThrow();
+    }
+    return call instanceof SetExpiry set ? set.label() : ((Write) call).value().orElseThrow();
   }
 
   private static WriteCondition wire(Condition condition) {

@@ -112,6 +112,7 @@ final class StoreClient {
               ? calls.put(at, COUNTER, new Always())
               : calls.delete(at, COUNTER, new Always());
       case 8 -> calls.increment(at, COUNTER, context.random().chance(0.25) ? Long.MAX_VALUE : -1);
+      case 9, 10, 11 -> calls.increment(at, COUNTER, 1, context.random().between(MIN_TTL, MAX_TTL));
       default -> calls.increment(at, COUNTER, context.random().between(-500, 1_000));
     };
   }
