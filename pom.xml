@@ -67,6 +67,7 @@
     <module>gateways/grpc-stubs</module>
     <module>gateways/grpc</module>
     <module>gateways/webrtc</module>
+    <module>gateways/bucket4j</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
     <module>simulation/fixtures</module>
@@ -107,6 +108,7 @@
     <caffeine.version>3.2.2</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <scala.version>2.13.11</scala.version>
+    <bucket4j.version>8.21.0</bucket4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
     <shedlock.version>7.7.0</shedlock.version>
@@ -294,6 +296,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-bucket4j</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-webrtc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -436,6 +443,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.bucket4j</groupId>
+        <artifactId>bucket4j_jdk17-core</artifactId>
+        <version>${bucket4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

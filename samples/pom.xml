@@ -24,6 +24,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-node</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-bucket4j</artifactId>
+    </dependency>
     <!-- A node logs with SLF4J; with what the application logs is the application's choice. -->
     <dependency>
       <groupId>org.slf4j</groupId>

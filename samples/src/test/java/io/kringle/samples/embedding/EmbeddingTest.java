@@ -25,8 +25,8 @@ import org.slf4j.spi.SLF4JServiceProvider;
  * that only the command line, tests or benchmarks need.
  */
 final class EmbeddingTest {
-  /** The logging backend that this module chooses for itself. */
-  private static final String LOGGING = "slf4j-simple";
+  /** The libraries that this module adds for itself: a logging backend, and rate limits. */
+  private static final String OWN = "(slf4j-simple|kringle-bucket4j|bucket4j_).*";
 
   @TempDir Path folder;
 
@@ -35,7 +35,7 @@ final class EmbeddingTest {
     String resolved = Files.readString(Path.of("target/runtime-classpath.txt")).strip();
     return Arrays.stream(resolved.split(File.pathSeparator))
         .map(Path::of)
-        .filter(library -> !library.getFileName().toString().startsWith(LOGGING))
+        .filter(library -> !library.getFileName().toString().matches(OWN))
         .toList();
   }
 

@@ -140,7 +140,8 @@ final class ArchitectureTest {
         allBut(layers, "auth", "codec", "routing", "replication", "storage", "testing", "grpc"));
     layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
-    layers.put("samples", List.of("api", "actors"));
+    layers.put("bucket4j", List.of("api"));
+    layers.put("samples", List.of("api", "actors", "bucket4j"));
     return layers;
   }
 
