@@ -93,6 +93,7 @@ final class Operations {
     store("delete", KringleStore::delete, WRITE);
     store("deleteIfVersion", (store, key) -> store.deleteIfVersion(key, 1), WRITE);
     store("increment", (store, key) -> store.increment(key, 1), WRITE);
+    store("increment with expiry", (store, key) -> store.increment(key, 1, TIME), WRITE);
     store("setExpiry", KringleStore::persist, WRITE);
     store("raiseFence", (store, key) -> store.raiseFence(key, 1), WRITE);
     store("removeFence", KringleStore::removeFence, WRITE);
@@ -149,6 +150,7 @@ final class Operations {
     map("delete", map -> map.delete("k"), WRITE);
     map("deleteIfVersion", map -> map.deleteIfVersion("k", 1), WRITE);
     map("increment", map -> map.increment("k", 1), WRITE);
+    map("increment with expiry", map -> map.increment("k", 1, TIME), WRITE);
     map("setExpiry", map -> map.persist("k"), WRITE);
     map("raiseFence", map -> map.raiseFence("k", 1), WRITE);
     map("removeFence", map -> map.removeFence("k"), WRITE);
