@@ -20,6 +20,9 @@ final class StarterCheck {
         ConfigurableApplicationContext second = start(first.getBean(Kringle.class).endpoint())) {
       // The price contains the time of its calculation.
       expect(second, "/prices/kringle", get(first, "/prices/kringle"));
+      expect(second, "/actuator/metrics/cache.gets?tag=result:hit", "\"value\":1.0");
+      expect(first, "/actuator/metrics/cache.puts?tag=cache:prices", "\"value\":1.0");
+      expect(first, "/actuator/metrics/cache.size", "cache.manager");
       expect(second, "/actuator/health/kringle", "\"problems\"");
       expect(first, "/actuator/metrics/kringle.operation", "kringle.node");
       checkSessions(first, second);

@@ -5,6 +5,7 @@ kringle:
     caches:
       prices:
         time-to-live: 1h
+        max-size: 50MB
 
 spring:
   application.name: shop

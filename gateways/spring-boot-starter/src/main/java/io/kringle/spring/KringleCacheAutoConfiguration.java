@@ -3,8 +3,10 @@ package io.kringle.spring;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.node.spi.json.DefaultMapper;
+import io.kringle.spring.cache.CachedMethods;
 import io.kringle.spring.cache.KringleCacheManager;
 import io.kringle.spring.cache.KringleCacheProperties;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
@@ -20,8 +22,8 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Provides a {@link CacheManager} on the replicated store, if the application enables caching and
- * has neither its own cache manager nor a {@code spring.cache.type}.
+ * Provides a {@link CacheManager} on the ring's caches, if the application enables caching and has
+ * neither its own cache manager nor a {@code spring.cache.type}.
  */
 @AutoConfiguration(
     after = KringleAutoConfiguration.class,
@@ -36,19 +38,28 @@ import org.springframework.context.annotation.Bean;
 public final class KringleCacheAutoConfiguration {
 
   @Bean
+  static CachedMethods kringleCachedMethods() {
+    return new CachedMethods();
+  }
+
+  @Bean
   KringleCacheManager cacheManager(
       Kringle node,
       KringleCacheProperties properties,
       ObjectProvider<ObjectMapper> mapper,
+      CachedMethods methods,
+      ObjectProvider<MeterRegistry> meters,
       BeanFactory beans) {
     return new KringleCacheManager(
-        node.store(),
+        node.caches(),
         Optional.ofNullable(mapper.getIfUnique())
             .map(ExactTimesMapper::of)
             .orElseGet(DefaultMapper::create),
         properties.alsoAllowing(
             AutoConfigurationPackages.has(beans)
                 ? AutoConfigurationPackages.get(beans)
-                : List.of()));
+                : List.of()),
+        methods,
+        Optional.ofNullable(meters.getIfUnique()));
   }
 }

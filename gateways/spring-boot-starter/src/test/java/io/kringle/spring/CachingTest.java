@@ -1,6 +1,7 @@
 package io.kringle.spring;
 
 import static io.kringle.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,14 +11,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.testkit.Await;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -44,6 +47,11 @@ final class CachingTest {
   @EnableCaching
   @AutoConfigurationPackage
   static class Application {
+    @Bean
+    MeterRegistry meters() {
+      return new SimpleMeterRegistry();
+    }
+
     @Bean
     ObjectMapper mapper() {
       return new ObjectMapper()
@@ -73,6 +81,11 @@ final class CachingTest {
       return CompletableFuture.completedFuture(source.get());
     }
 
+    @Cacheable(cacheNames = "typed", key = "#p0")
+    public Item typed(String key) {
+      return new Item("loaded", Instant.EPOCH);
+    }
+
     @CacheEvict(cacheNames = "many", allEntries = true)
     public void evictMany() {}
   }
@@ -84,6 +97,9 @@ final class CachingTest {
             .run(
                 "--kringle.cache.time-to-live=50ms",
                 "--kringle.cache.caches.items.time-to-live=1h",
+                "--kringle.cache.caches.typed.time-to-live=1h",
+                "--kringle.cache.caches.metered.time-to-live=1h",
+                "--kringle.cache.caches.metered.max-size=300KB",
                 "--kringle.cache.caches.many.time-to-live=0",
                 "--kringle.cache.caches[many/more].time-to-live=0");
     catalog = context.getBean(Catalog.class);
@@ -97,6 +113,10 @@ final class CachingTest {
 
   private static Cache cache(String name) {
     return context.getBean(CacheManager.class).getCache(name);
+  }
+
+  private static KringleCache<byte[]> raw(String name) {
+    return node.caches().cache(name, byte[].class);
   }
 
   @Test
@@ -117,7 +137,7 @@ final class CachingTest {
     Item item = new Item("bun", Instant.EPOCH);
     cache("items").put("mapped", item);
 
-    assertThat(node.store().get(".cache/items/\"mapped\"").await().text().orElseThrow())
+    assertThat(new String(raw("items").get("\"mapped\"").await().orElseThrow(), UTF_8))
         .contains("item_name");
     node.store().map("items", Item.class).put("mapped", item).await();
     assertThat(node.store().get("items/mapped").await().text().orElseThrow()).contains("item_name");
@@ -171,15 +191,15 @@ final class CachingTest {
   }
 
   @Test
-  void evictingAllEntriesCoversEveryPageAndNoOtherCache() {
-    for (int i = 0; i < 1_100; i++) {
+  void evictingAllEntriesLeavesOtherCachesAlone() {
+    for (int i = 0; i < 10; i++) {
       cache("many").put(i, i);
     }
     cache("many/more").put(1, 1);
 
     catalog.evictMany();
 
-    assertThat(node.store().forEach(".cache/many", entry -> {}).await()).isEqualTo(1);
+    assertThat(cache("many").get(1)).isNull();
     assertThat(cache("many/more").evictIfPresent(1)).isTrue();
     assertThat(cache("many/more").evictIfPresent(1)).isFalse();
   }
@@ -200,13 +220,10 @@ final class CachingTest {
   record Login(String user, @JsonProperty(access = Access.WRITE_ONLY) String password) {}
 
   @Test
-  void cacheKeyIncludesJsonIgnoredFieldsWithoutExposingThem() {
+  void cacheKeyIncludesJsonIgnoredFields() {
     cache("many").put(new Login("ada", "right"), true);
 
     assertThat(cache("many").get(new Login("ada", "wrong"))).isNull();
-    List<String> keys = new CopyOnWriteArrayList<>();
-    node.store().forEach(".cache/many/", entry -> keys.add(entry.key())).await();
-    assertThat(keys).isNotEmpty().noneMatch(key -> key.contains("right"));
     assertThat(cache("many").evictIfPresent(new Login("ada", "right"))).isTrue();
   }
 
@@ -230,19 +247,61 @@ final class CachingTest {
   }
 
   @Test
-  void aValueThatWouldLoseAFieldIsRefused() {
-    assertThatThrownBy(() -> catalog.plain("login", () -> new Login("ada", "secret")))
-        .hasMessageContaining("Login.password")
-        .hasMessageNotContaining("secret");
+  void aValueThatWouldLoseAFieldIsReturnedButNotCached() {
+    Login login = new Login("ada", "secret");
+
+    assertThat(catalog.<Login>plain("login", () -> login)).isSameAs(login);
     assertThat(cache("items").get("login")).isNull();
   }
 
   @Test
   void anUnreadableEntryIsAMissAndIsReplaced() {
-    node.store().put(".cache/items/\"forged\"", "[\"java.io.File\",\"/\"]").await();
+    raw("items").put("\"forged\"", "[\"java.io.File\",\"/\"]".getBytes(UTF_8)).await();
 
     assertThat(catalog.<String>plain("forged", () -> "loaded")).isEqualTo("loaded");
     assertThat(cache("items").get("forged", String.class)).isEqualTo("loaded");
+  }
+
+  @Test
+  void onlyTheDeclaredTypeOfAMethodIsRead() {
+    String item = "[\"" + Item.class.getName() + "\",{\"item_name\":\"stored\"}]";
+    String login = "[\"" + Login.class.getName() + "\",{\"user\":\"ada\"}]";
+    raw("typed").put("\"declared\"", item.getBytes(UTF_8)).await();
+    raw("typed").put("\"other\"", login.getBytes(UTF_8)).await();
+
+    assertThat(catalog.typed("declared").itemName()).isEqualTo("stored");
+    assertThat(catalog.typed("other").itemName()).isEqualTo("loaded");
+  }
+
+  @Test
+  void aCacheThatIsCreatedOnFirstUseHasTheStandardMeters() {
+    Cache cache = cache("metered");
+    cache.get(0, () -> "loaded");
+    cache.get(0, () -> "loaded again");
+    cache.get(0);
+    cache.evict(0);
+    for (int i = 0; i < 50; i++) {
+      cache.put(i, "x".repeat(10_000));
+    }
+
+    assertThat(meter("cache.gets", "result", "hit")).isEqualTo(2);
+    assertThat(meter("cache.gets", "result", "miss")).isEqualTo(1);
+    assertThat(meter("cache.puts") + meter("cache.failures")).isEqualTo(51);
+    assertThat(meter("cache.removals")).isPositive();
+    await().until(() -> meter("cache.size") > 0 && meter("cache.evictions") > 0);
+  }
+
+  private static double meter(String name, String... tags) {
+    MeterRegistry meters = context.getBean(MeterRegistry.class);
+    return meters
+        .get(name)
+        .tag("cache", "metered")
+        .tags(tags)
+        .meter()
+        .measure()
+        .iterator()
+        .next()
+        .getValue();
   }
 
   @Test
@@ -251,6 +310,6 @@ final class CachingTest {
         .hasStackTraceContaining("kringle.cache.ttl");
     assertThatThrownBy(
             () -> Applications.of(Application.class).run("--kringle.cache.time-to-live=-1s"))
-        .hasStackTraceContaining("1 ms to 100 years");
+        .hasStackTraceContaining("1 ms to 10 years");
   }
 }

@@ -2,41 +2,43 @@ package io.kringle.spring.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.KringleCaches;
 import io.kringle.Names;
 import io.kringle.common.Sha256;
-import java.net.URLEncoder;
 import java.util.HexFormat;
 
-/**
- * Converts the keys of a Spring cache to keys of the replicated store, in the same way in every
- * JVM.
- */
+/** Converts Spring's cache names and keys to those of Kringle, in the same way in every JVM. */
 final class CacheKeys {
-  private final String prefix;
+  private static final int LEGIBLE_CHARS = 48;
 
-  CacheKeys(String cache) {
-    // No map has a name that starts with a dot. Without the encoding, clearing the cache "a" would
-    // also clear the cache "a/b".
-    prefix = ".cache/" + URLEncoder.encode(cache, UTF_8) + "/";
-  }
+  private CacheKeys() {}
 
-  String prefix() {
-    return prefix;
+  /** Keeps a valid name. Any other keeps its start, for operators and for the scope of a token. */
+  static String name(String cache) {
+    if (fits(cache, KringleCaches.MAX_NAME_BYTES) && !cache.contains("/")) {
+      return cache;
+    }
+    String start = cache.substring(0, Math.min(cache.length(), LEGIBLE_CHARS));
+    return start.replaceAll("[^ -~]|/", "_") + hash(KeyText.of(cache));
   }
 
   /**
-   * Returns the key in the store. Only a short string or integer stays legible. Any other key is
-   * replaced by its hash, because it may contain a password, and keys appear in lists and logs.
+   * Keeps only a short string or integer legible. Any other key is replaced by its hash, because it
+   * may contain a password, and keys appear in logs.
    *
    * @throws IllegalArgumentException if the key cannot be told from others
    */
-  String of(Object key) {
+  static String of(Object key) {
     String text = KeyText.of(key);
     boolean isSimple = key instanceof String || key instanceof Integer || key instanceof Long;
-    return isSimple && Names.isName(prefix + text) ? prefix + text : prefix + "#" + sha256(text);
+    return isSimple && fits(text, KringleCaches.MAX_KEY_BYTES) ? text : hash(text);
   }
 
-  private static String sha256(String text) {
-    return HexFormat.of().formatHex(Sha256.newDigest().digest(text.getBytes(UTF_8)));
+  private static boolean fits(String text, int maxBytes) {
+    return Names.isName(text) && text.getBytes(UTF_8).length <= maxBytes;
+  }
+
+  private static String hash(String text) {
+    return "#" + HexFormat.of().formatHex(Sha256.newDigest().digest(text.getBytes(UTF_8)));
   }
 }

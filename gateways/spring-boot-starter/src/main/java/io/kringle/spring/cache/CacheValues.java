@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.KringleCodec;
 import io.kringle.node.spi.json.Differences;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /**
  * Converts cached values to JSON that names their class, because Spring does not tell a cache which
@@ -28,44 +28,33 @@ import org.springframework.util.ClassUtils;
  *
  * <p>A value is {@code null}, {@code ["com.example.Order", {...}]}, or a container of values such
  * as {@code ["list", value, value]}. The fields of an object are read by their declared types.
- *
- * <p>Any client of the store can write an entry, so a class name is checked against the allowed
- * packages before the class is loaded.
  */
-final class CacheValues {
-  /** Classes of the JDK that hold only data. */
-  private static final Pattern JDK_VALUES =
-      Pattern.compile(
-          "boolean|byte|char|short|int|long|float|double"
-              + "|java\\.lang\\.(String|Boolean|Byte|Character|Short|Integer|Long|Float|Double)"
-              + "|java\\.math\\.Big(Decimal|Integer)|java\\.net\\.URI|java\\.time\\.[A-Z]\\w+"
-              + "|java\\.util\\.(UUID|Date|Locale|Currency)");
-
+final class CacheValues implements KringleCodec {
   private final ObjectMapper mapper;
-  private final List<String> packagePrefixes;
-  private final @Nullable ClassLoader classes = ClassUtils.getDefaultClassLoader();
+  private final AllowedTypes types;
 
-  CacheValues(ObjectMapper mapper, List<String> allowedPackages) {
+  CacheValues(ObjectMapper mapper, AllowedTypes types) {
     this.mapper = mapper;
-    packagePrefixes = allowedPackages.stream().map(name -> name + ".").toList();
+    this.types = types;
   }
 
-  /**
-   * Serializes a value.
-   *
-   * @throws IllegalArgumentException with the reason, unless the value reads back the same
-   */
-  byte[] write(@Nullable Object value) {
+  @Override
+  public byte[] encode(Object cached, Type type) throws IOException {
+    return write(((Cached) cached).value());
+  }
+
+  @Override
+  public Cached decode(byte[] bytes, Type type) throws IOException {
+    return new Cached(read(bytes));
+  }
+
+  /** Serializes a value, and fails with the reason unless it reads back the same. */
+  byte[] write(@Nullable Object value) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try {
-      try (JsonGenerator json = mapper.createGenerator(bytes)) {
-        write(value, json);
-      }
-      requireSame(value, read(bytes.toByteArray()));
-    } catch (IOException unwritable) {
-      throw new IllegalArgumentException(
-          "cannot cache the value: " + unwritable.getMessage(), unwritable);
+    try (JsonGenerator json = mapper.createGenerator(bytes)) {
+      write(value, json);
     }
+    requireSame(value, read(bytes.toByteArray()));
     return bytes.toByteArray();
   }
 
@@ -119,8 +108,9 @@ final class CacheValues {
               + " cannot be cached, because the type of its contents is unknown at run time: return"
               + " a List, Set or Map, or wrap the value in a record");
     }
+    types.learn(type);
     json.writeStartArray();
-    json.writeString(requireAllowed(type.getTypeName()));
+    json.writeString(types.resolve(type.getTypeName()).getTypeName());
     mapper.writeValue(json, value);
     json.writeEndArray();
   }
@@ -130,18 +120,6 @@ final class CacheValues {
       return constant.getDeclaringClass();
     }
     return value instanceof ZoneId ? ZoneId.class : value.getClass();
-  }
-
-  private String requireAllowed(String type) throws IOException {
-    String element = type.replace("[]", "");
-    if (!JDK_VALUES.matcher(element).matches()
-        && packagePrefixes.stream().noneMatch(element::startsWith)) {
-      throw new IOException(
-          "the class "
-              + type
-              + " is not allowed: add its package to kringle.cache.allowed-packages");
-    }
-    return type;
   }
 
   /** Deserializes a value. The parser limits the depth of nesting. */
@@ -192,7 +170,7 @@ final class CacheValues {
     json.nextToken();
     Object value =
         mapper
-            .readerFor(load(type))
+            .readerFor(types.resolve(type))
             .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .readValue(json);
@@ -200,13 +178,5 @@ final class CacheValues {
       throw new IOException("more JSON follows the value");
     }
     return value;
-  }
-
-  private Class<?> load(String type) throws IOException {
-    try {
-      return ClassUtils.forName(requireAllowed(type), classes);
-    } catch (ClassNotFoundException | IllegalArgumentException missing) {
-      throw new IOException("there is no class " + type, missing);
-    }
   }
 }

@@ -1,40 +1,63 @@
 package io.kringle.spring.cache;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.kringle.KringleStore;
+import io.kringle.CacheOptions;
+import io.kringle.KringleCaches;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.util.ClassUtils;
 
 /**
- * Provides caches that all nodes of a ring share. A cache is created on first use, and keeps its
- * entries in the store as JSON, under the key prefix {@code .cache/NAME/}. Thread-safe.
+ * Provides Spring caches that all nodes of a ring share. A cache and its meters are created on
+ * first use. Thread-safe.
  */
 public final class KringleCacheManager implements CacheManager {
-  private final KringleStore store;
+  private final KringleCaches ring;
+  private final ObjectMapper mapper;
   private final KringleCacheProperties properties;
-  private final CacheValues values;
+  private final CachedMethods methods;
+  private final Optional<MeterRegistry> meters;
+  private final @Nullable ClassLoader classes = ClassUtils.getDefaultClassLoader();
+  private final AtomicLong outageEndNanos = new AtomicLong(System.nanoTime());
   private final Map<String, Cache> caches = new ConcurrentHashMap<>();
 
-  /** Creates a manager whose caches convert values with the given mapper. */
+  /** Creates a manager whose caches convert values to JSON with the given mapper. */
   public KringleCacheManager(
-      KringleStore store, ObjectMapper mapper, KringleCacheProperties properties) {
-    this.store = store;
+      KringleCaches ring,
+      ObjectMapper mapper,
+      KringleCacheProperties properties,
+      CachedMethods methods,
+      Optional<MeterRegistry> meters) {
+    this.ring = ring;
+    this.mapper = mapper;
     this.properties = properties;
-    values = new CacheValues(mapper, properties.allowedPackages());
-    properties.caches().keySet().forEach(this::getCache);
+    this.methods = methods;
+    this.meters = meters;
   }
 
   @Override
   public Cache getCache(String name) {
-    return caches.computeIfAbsent(
-        name,
-        absent ->
-            new StoreCache(
-                name, store, new CacheKeys(name), values, properties.timeToLiveOf(name)));
+    return caches.computeIfAbsent(name, this::create);
+  }
+
+  private Cache create(String name) {
+    AllowedTypes types =
+        new AllowedTypes(properties.allowedPackages(), () -> methods.typesOf(name), classes);
+    CacheOptions options = properties.optionsOf(name).withCodec(new CacheValues(mapper, types));
+    Failures failures = new Failures(name, properties.throwFailures(), outageEndNanos);
+    RingCache cache =
+        new RingCache(
+            name, ring.cache(CacheKeys.name(name), Cached.class, options), types, failures);
+    meters.ifPresent(registry -> new CacheMeters(cache, ring, failures).bindTo(registry));
+    return cache;
   }
 
   @Override

@@ -1,4 +1,4 @@
-/** Implements Spring's cache abstraction on the replicated store. */
+/** Implements Spring's cache abstraction on {@link io.kringle.KringleCache}. */
 @NullMarked
 package io.kringle.spring.cache;
 

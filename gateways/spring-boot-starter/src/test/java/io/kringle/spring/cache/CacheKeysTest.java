@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cache.interceptor.SimpleKey;
 
 final class CacheKeysTest {
-  private final CacheKeys keys = new CacheKeys("c");
-
   record Hidden(@JsonIgnore Object part) {}
 
   record Other(Object part) {}
@@ -155,33 +153,34 @@ final class CacheKeysTest {
 
   @Test
   void keysThatAreNotEqualHaveDifferentEntries() {
-    assertThat(differentKeys().stream().map(keys::of)).doesNotHaveDuplicates();
+    assertThat(differentKeys().stream().map(CacheKeys::of)).doesNotHaveDuplicates();
   }
 
   @Test
   void equalKeysShareAnEntry() {
-    assertThat(differentKeys().stream().map(keys::of).toList())
-        .isEqualTo(differentKeys().stream().map(keys::of).toList());
-    assertThat(keys.of(new Other(new LinkedHashSet<>(List.of(1, 2)))))
-        .isEqualTo(keys.of(new Other(new LinkedHashSet<>(List.of(2, 1)))));
-    assertThat(keys.of(new Entity(1, "first"))).isEqualTo(keys.of(new Entity(1, "other")));
+    assertThat(differentKeys().stream().map(CacheKeys::of).toList())
+        .isEqualTo(differentKeys().stream().map(CacheKeys::of).toList());
+    assertThat(CacheKeys.of(new Other(new LinkedHashSet<>(List.of(1, 2)))))
+        .isEqualTo(CacheKeys.of(new Other(new LinkedHashSet<>(List.of(2, 1)))));
+    assertThat(CacheKeys.of(new Entity(1, "first")))
+        .isEqualTo(CacheKeys.of(new Entity(1, "other")));
     Memoizing used = new Memoizing();
     assertThat(used.hashCode()).isNotZero();
-    assertThat(keys.of(used)).isEqualTo(keys.of(new Memoizing()));
+    assertThat(CacheKeys.of(used)).isEqualTo(CacheKeys.of(new Memoizing()));
   }
 
   @Test
   void aKeyWhoseIdentityIsUnknownIsRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> keys.of(new Other(new AtomicLong())))
+        .isThrownBy(() -> CacheKeys.of(new Other(new AtomicLong())))
         .withMessageContainingAll("AtomicLong", "no equals", "@Cacheable(key");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> keys.of(new Entity(0, "unsaved")))
+        .isThrownBy(() -> CacheKeys.of(new Entity(0, "unsaved")))
         .withMessageContaining("does not equal a copy");
     Object[] cycle = new Object[1];
     cycle[0] = new Other(cycle);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> keys.of(cycle))
+        .isThrownBy(() -> CacheKeys.of(cycle))
         .withMessageContaining("cycle");
   }
 }

@@ -22,13 +22,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CacheValuesTest {
   private final CacheValues values =
-      new CacheValues(DefaultMapper.create(), List.of("io.kringle.spring.cache"));
+      new CacheValues(
+          DefaultMapper.create(),
+          new AllowedTypes(List.of("io.kringle.spring.cache"), Stream::empty, null));
 
   record Line(BigDecimal price, Optional<Instant> due) {}
 
@@ -150,6 +153,7 @@ final class CacheValuesTest {
             "[\"java.lang.Long\"]",
             "[\"java.lang.Long\",1,2]",
             "[\"io.kringle.spring.cache.Gone\",{}]",
+            "[\"int" + "[]".repeat(20_000) + "\",[]]",
             "[\"list\",".repeat(100_000))) {
       assertThatThrownBy(() -> values.read(json.getBytes(UTF_8))).isInstanceOf(IOException.class);
     }

@@ -27,6 +27,8 @@ final class ShopApplicationTest {
         String price = send(first, "GET", "/prices/kringle", "");
         assertThat(price).contains("\"amount\":3.50", "calculated");
         assertThat(send(second, "GET", "/prices/kringle", "")).isEqualTo(price);
+        assertThat(send(second, "GET", "/actuator/metrics/cache.gets?tag=result:hit", ""))
+            .contains("prices", "\"value\":1.0");
 
         send(second, "DELETE", "/prices", "");
         recalculated = send(first, "GET", "/prices/kringle", "");
@@ -41,7 +43,7 @@ final class ShopApplicationTest {
                     assertThat(send(second, "GET", "/actuator/health/kringle", ""))
                         .contains("\"status\":\"UP\"", "\"problems\":["));
         assertThat(send(first, "GET", "/actuator/metrics/kringle.operation", ""))
-            .contains(endpoint, "\"put\"");
+            .contains(endpoint, "\"cache_get\"");
 
         second.getBean(Reports.class).send();
         assertThat(sendReport(first)).isEqualTo("1");

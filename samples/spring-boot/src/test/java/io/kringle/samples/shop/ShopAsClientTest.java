@@ -27,8 +27,8 @@ final class ShopAsClientTest {
           .contains("member: refused", "cached: true", "order: shipped/1")
           .anyMatch(line -> line.startsWith("Either add the dependency io.kringle:kringle-node:"))
           .anyMatch(line -> line.matches("health: .*problems.*"))
-          .anyMatch(line -> line.matches("metrics: .*\"put\".*"));
-      assertThat(member.store().forEach(".cache/prices/", entry -> {}).await()).isEqualTo(1);
+          .anyMatch(line -> line.matches("metrics: .*\"cache_get\".*"));
+      assertThat(member.caches().list("prices").await().get(0).entries()).isEqualTo(1);
       assertThat(member.store().get("reports-sent").await().text()).contains("1");
     }
   }

@@ -1,0 +1,104 @@
+package io.kringle.spring.cache;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.interceptor.CacheEvictOperation;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Collects the result types of the cached methods of each bean, by cache, because Spring does not
+ * tell a cache which method calls it. Thread-safe.
+ */
+public final class CachedMethods implements BeanPostProcessor {
+  /** Ends the walk through a recursive type, such as {@code T extends Comparable<T>}. */
+  private static final int MAX_DEPTH = 8;
+
+  private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
+  private final Map<String, Set<Class<?>>> byCache = new ConcurrentHashMap<>();
+
+  /** The types of the methods whose caches a {@code CacheResolver} chooses. */
+  private final Set<Class<?>> ofAnyCache = ConcurrentHashMap.newKeySet();
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
+    // Proxies of different targets may have the same class.
+    List<Class<?>> classes = List.of(bean.getClass(), target);
+    boolean isOfSpring =
+        !AopUtils.isAopProxy(bean) && target.getName().startsWith("org.springframework.");
+    if (!isOfSpring && !scanned.containsAll(classes)) {
+      scan(bean.getClass(), target);
+      scanned.addAll(classes);
+    }
+    return bean;
+  }
+
+  private void scan(Class<?> proxy, Class<?> target) {
+    CacheOperationSource source = new AnnotationCacheOperationSource(false);
+    // The methods of a JDK proxy have lost their type arguments.
+    boolean hasCode = !Proxy.isProxyClass(target);
+    List<Method> methods = new ArrayList<>();
+    if (hasCode) {
+      Collections.addAll(methods, ReflectionUtils.getAllDeclaredMethods(target));
+    }
+    // A repository or an HTTP client has its annotations on an interface that only its proxy has.
+    for (Class<?> type : ClassUtils.getAllInterfacesForClassAsSet(proxy)) {
+      Collections.addAll(methods, type.getMethods());
+    }
+    for (Method method : methods) {
+      Collection<CacheOperation> operations = source.getCacheOperations(method, target);
+      if (operations != null) {
+        ResolvableType result =
+            hasCode && method.getDeclaringClass().isAssignableFrom(target)
+                ? ResolvableType.forMethodReturnType(
+                    AopUtils.getMostSpecificMethod(method, target), target)
+                : ResolvableType.forMethodReturnType(method, proxy);
+        operations.forEach(operation -> declare(operation, result));
+      }
+    }
+  }
+
+  private void declare(CacheOperation operation, ResolvableType result) {
+    if (operation instanceof CacheEvictOperation) {
+      return;
+    }
+    if (operation.getCacheNames().isEmpty() || !operation.getCacheResolver().isEmpty()) {
+      collect(result, ofAnyCache, 0);
+    }
+    for (String cache : operation.getCacheNames()) {
+      collect(result, byCache.computeIfAbsent(cache, absent -> ConcurrentHashMap.newKeySet()), 0);
+    }
+  }
+
+  /** Adds a type and its arguments, which covers collections, optionals and futures. */
+  private static void collect(ResolvableType type, Set<Class<?>> classes, int depth) {
+    if (type.isArray()) {
+      collect(type.getComponentType(), classes, depth);
+    } else if (depth < MAX_DEPTH) {
+      classes.add(type.toClass());
+      for (ResolvableType argument : type.getGenerics()) {
+        collect(argument, classes, depth + 1);
+      }
+    }
+  }
+
+  Stream<Class<?>> typesOf(String cache) {
+    return Stream.concat(byCache.getOrDefault(cache, Set.of()).stream(), ofAnyCache.stream());
+  }
+}
