@@ -48,6 +48,8 @@ class StoredData:
 
         call('POST', '/v1/blobs?name=blob', BLOB, expect=(201,))
 
+        call('PUT', '/v1/caches/prices/apple?ttl=1h&max-bytes=1000000', '5')
+
         self.run_saga(home, 'begin')
 
     def verify(self):
@@ -81,6 +83,9 @@ class StoredData:
         call('GET', '/v1/kv/record/0', token=self.revoked['token'], expect=(401,))
         check_equal(call('GET', '/v1/sagas/trip/1').json()['state'], 'running', 'the state of the saga')
         check(call('GET', '/v1/blobs/blob').text == BLOB, 'the content of the blob has changed')
+        check_equal(call('GET', '/v1/caches/prices/apple').text, '5', 'the cached value')
+        check_equal([(cache['name'], cache['entries']) for cache in call('GET', '/v1/caches').json()['caches']],
+                    [('prices', 1)], 'the totals of the caches')
 
     def resume(self, home):
         """Continues the work that the old version left unfinished."""

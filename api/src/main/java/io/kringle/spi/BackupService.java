@@ -22,16 +22,22 @@ public interface BackupService {
    * cover every id exactly once.
    *
    * @param cursor the previous page's {@link Page#next}; empty to start a backup
+   * @param includesCaches whether the backup has the entries of caches; the first call decides
    * @return the page; fails with {@code OVERLOADED} if a leader already serves 8 backups
    */
-  KringleFuture<Page> read(Optional<String> cursor);
+  KringleFuture<Page> read(Optional<String> cursor, boolean includesCaches);
+
+  /** Reads the next page of a backup without caches. */
+  default KringleFuture<Page> read(Optional<String> cursor) {
+    return read(cursor, false);
+  }
 
   /** Reads like {@link #read}, but returns a {@link Page#missing} page for an unavailable range. */
-  KringleFuture<Page> readAvailable(Optional<String> cursor);
+  KringleFuture<Page> readAvailable(Optional<String> cursor, boolean includesCaches);
 
   /**
    * Reads, as a partial backup, a replica that this node has set aside because its range was
-   * declared empty.
+   * declared empty. It has no caches.
    *
    * @param number the hexadecimal number from the node's health warning
    */
@@ -43,7 +49,8 @@ public interface BackupService {
   KringleFuture<Void> discardSetAside(String number);
 
   /**
-   * Starts or resumes a restore: closes all arcs to clients until {@link #finish}.
+   * Starts or resumes a restore: closes all arcs to clients until {@link #finish}, and empties the
+   * caches.
    *
    * @return false if an earlier run has written all pages, so that only {@link #finish} remains;
    *     fails with {@code REFUSED} if the ring has other data

@@ -18,7 +18,11 @@ import java.util.function.Consumer;
  */
 public interface Backups {
   /** Reads the next page of a backup, in which the {@code skipped} ranges are missing. */
-  void read(Optional<String> cursor, List<Arc> skipped, Consumer<Result<BackupService.Page>> done);
+  void read(
+      Optional<String> cursor,
+      boolean includesCaches,
+      List<Arc> skipped,
+      Consumer<Result<BackupService.Page>> done);
 
   /** Closes all arcs for a restore, and reports whether pages remain to be written. */
   void begin(RestorePlan plan, Consumer<Result<Boolean>> done);

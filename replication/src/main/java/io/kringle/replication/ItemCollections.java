@@ -6,7 +6,6 @@ import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -194,9 +193,6 @@ public interface ItemCollections {
       return List.of();
     }
   }
-
-  /** An arc, and the nodes that store it or are receiving it. */
-  record Placement(Arc arc, List<Peer> members) {}
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */
   record Item(String key, Bytes value) {}

@@ -46,6 +46,11 @@ public final class BackupCommand implements Callable<Integer> {
   private boolean includesBlobs;
 
   @Option(
+      names = "--caches",
+      description = "Include the entries of caches. Default: leave them out.")
+  private boolean includesCaches;
+
+  @Option(
       names = "--partial",
       description =
           "Skip the key ranges and blobs that are unavailable. The file names them, and --verify"
@@ -64,6 +69,9 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (setAside.isPresent() && includesBlobs) {
       throw CommandFailure.usage("a replica that is set aside has no blob content: omit --blobs");
+    }
+    if (setAside.isPresent() && includesCaches) {
+      throw CommandFailure.usage("a replica that is set aside has no caches: omit --caches");
     }
     if (verifies) {
       BackupSummary summary = verify(file).summary();
@@ -102,7 +110,7 @@ public final class BackupCommand implements Callable<Integer> {
   private BackupSummary write(OutputStream out) throws IOException {
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client, allowsPartial, setAside);
+    BackupEndpoint ring = new HttpBackupEndpoint(client, allowsPartial, includesCaches, setAside);
     BlobBackup blobs = new BlobBackup(client, allowsPartial);
     Progress progress = Progress.of("bytes written");
     try {

@@ -30,22 +30,28 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   private final NodeClient node;
   private final boolean isPartial;
+  private final boolean includesCaches;
   private final Optional<String> setAside;
 
   /** Until the node has responded once, a wrong address is likelier than a restart. */
   private volatile boolean hasResponded;
 
   /** Creates an endpoint that reads only what is available, or a replica that was set aside. */
-  HttpBackupEndpoint(NodeClient node, boolean isPartial, Optional<String> setAside) {
+  HttpBackupEndpoint(
+      NodeClient node, boolean isPartial, boolean includesCaches, Optional<String> setAside) {
     this.node = node;
     this.isPartial = isPartial;
+    this.includesCaches = includesCaches;
     this.setAside = setAside;
   }
 
   @Override
   public BackupService.Page read(Optional<String> cursor) {
     NodeRequest request =
-        node.post(AdminPaths.BACKUP).flag("partial", isPartial).param("setAside", setAside);
+        node.post(AdminPaths.BACKUP)
+            .flag("partial", isPartial)
+            .flag("caches", includesCaches)
+            .param("setAside", setAside);
     return send(
             request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
             failure -> isPartial ? failure : PartialReads.withHint(failure))

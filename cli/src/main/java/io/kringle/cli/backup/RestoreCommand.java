@@ -81,7 +81,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Arc ids = range.map(RestoreCommand::parse).orElse(Arc.CIRCLE);
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client, false, Optional.empty());
+    BackupEndpoint ring = new HttpBackupEndpoint(client, false, false, Optional.empty());
     BlobBackup blobs = new BlobBackup(client, false);
     VerifiedBackup backup = BackupCommand.verify(file);
     BackupSummary summary = backup.summary();

@@ -131,7 +131,7 @@ final class LostRangeTest {
     assertThat(scanned).isEqualTo(healthy);
 
     SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
-    endpoint.reader = BackupService::readAvailable;
+    endpoint.reader = (service, next) -> service.readAvailable(next, false);
     Duration before = ring.now();
     byte[] file = endpoint.backup();
     assertThat(ring.now().minus(before)).isLessThan(Duration.ofSeconds(5));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node runs, and serves HTTP, on a class path without sagas, or without sagas and tasks. */
+/** A node runs, and serves HTTP, on a class path without sagas, or without several features. */
 public final class AbsentFeatureTest {
   /** Runs on the restricted class path. The arguments name the absent features. */
   static final class Application {
@@ -30,9 +30,12 @@ public final class AbsentFeatureTest {
         for (String feature : absent) {
           assertThat(Await.join(node.metrics())).doesNotContain("kringle_" + feature + "_");
           assertThatThrownBy(
-                  feature.equals("blobs")
-                      ? node::blobs
-                      : feature.equals("tasks") ? node::tasks : node::sagas)
+                  switch (feature) {
+                    case "blobs" -> node::blobs;
+                    case "caches" -> node::caches;
+                    case "tasks" -> node::tasks;
+                    default -> node::sagas;
+                  })
               .isInstanceOf(IllegalStateException.class)
               .hasMessageMatching(
                   "(?i)no feature provides io.kringle.Kringle" + feature + ": add its module.*");
@@ -47,7 +50,7 @@ public final class AbsentFeatureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sagas", "sagas tasks blobs"})
+  @ValueSource(strings = {"sagas", "sagas tasks blobs caches"})
   @Tag("long")
   void remainingFeaturesWorkWhenFeatureModuleIsMissing(String features)
       throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import io.kringle.BlobStatus;
 import io.kringle.CallOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSaga;
@@ -237,6 +238,18 @@ class FeaturesOnAClientTest {
               return () -> {};
             });
     assertThat(Await.next(seen)).isEqualTo("started");
+  }
+
+  @Test
+  void clientsShareACache() {
+    KringleCache<String> mine = client.caches().cache("prices", String.class);
+    KringleCache<String> theirs = other.caches().cache("prices", String.class);
+
+    assertThat(mine.get("apple", key -> "5").await(LIMIT)).isEqualTo("5");
+    assertThat(theirs.get("apple", key -> "6").await(LIMIT)).isEqualTo("5");
+    assertThat(theirs.clear().await(LIMIT)).isOne();
+    assertThat(mine.get("apple").await(LIMIT)).isEmpty();
+    assertThat(client.metrics().await(LIMIT)).contains("kringle_caches_loads_total 1");
   }
 
   @Test

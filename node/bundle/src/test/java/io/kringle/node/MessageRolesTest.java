@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.caches.messages.CacheMessage;
 import io.kringle.codec.CertificatesRevoked;
 import io.kringle.codec.DuplicateRefused;
 import io.kringle.codec.GoAway;
@@ -41,6 +42,8 @@ class MessageRolesTest {
           RingWideMessage.class,
           LeaseMessage.Granted.class,
           BlobMessage.ReportNow.class,
+          CacheMessage.CapacityRequest.class,
+          CacheMessage.Capacity.class,
           ChannelMessage.class,
           Introduction.class,
           DuplicateRefused.class,

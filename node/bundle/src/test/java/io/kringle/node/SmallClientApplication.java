@@ -115,6 +115,8 @@ final class SmallClientApplication {
     trips.start("17", "Ada").await();
     print("saga", trips.outcome("17", LIMIT).await().state());
 
+    print("loaded", client.caches().cache("prices", String.class).get("apple", key -> "5").await());
+
     try (Lease lease = client.leases().acquire("report", LIMIT, LIMIT).await()) {
       print("lease", lease.token() > 0);
     }

@@ -51,6 +51,7 @@ final class SmallClientTest {
             "peer: ping",
             "task: welcome",
             "saga: COMPLETED",
+            "loaded: 5",
             "lease: true",
             "pool: 80",
             "singleton: true",

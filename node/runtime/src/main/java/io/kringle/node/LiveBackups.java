@@ -19,18 +19,19 @@ import java.util.function.Consumer;
 /** Implements {@link BackupService} by passing each call to the node's event loop. */
 record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupService {
   @Override
-  public KringleFuture<Page> read(Optional<String> cursor) {
+  public KringleFuture<Page> read(Optional<String> cursor, boolean includesCaches) {
     Objects.requireNonNull(cursor, "cursor");
-    return ask((backups, done) -> backups.read(cursor, List.of(), done));
+    return ask((backups, done) -> backups.read(cursor, includesCaches, List.of(), done));
   }
 
   @Override
-  public KringleFuture<Page> readAvailable(Optional<String> cursor) {
+  public KringleFuture<Page> readAvailable(Optional<String> cursor, boolean includesCaches) {
     Objects.requireNonNull(cursor, "cursor");
     return askMember(
         (stack, done) ->
             stack.unavailableRanges(
-                cursor.isPresent(), skipped -> stack.backups().read(cursor, skipped, done)));
+                cursor.isPresent(),
+                skipped -> stack.backups().read(cursor, includesCaches, skipped, done)));
   }
 
   @Override

@@ -104,7 +104,7 @@ final class LostRangesTest {
 
     Optional<String> cursor = Optional.empty();
     do {
-      BackupService.Page page = ring.get(backups.readAvailable(cursor));
+      BackupService.Page page = ring.get(backups.readAvailable(cursor, false));
       if (page.missing()) {
         missing.add(new IdRange(page.from(), page.to()));
         assertThat(ring.failure(backups.read(cursor)).kind()).isIn(Kind.UNAVAILABLE, Kind.TIMEOUT);

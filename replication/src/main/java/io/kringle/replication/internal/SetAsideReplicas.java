@@ -64,11 +64,11 @@ public final class SetAsideReplicas {
     List<BackupMessage.Row> rows = new ArrayList<>();
     for (ArcStorage.StoredRecord each : chunk) {
       Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
-      if (value.isPresent()) {
+      if (value.isEmpty()) {
+        node.counters.damaged++;
+      } else if (!StorageKeys.isOfCaches(each.id(), each.key())) {
         rows.addAll(BackupRows.of(last, each, value.get()));
         last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
-      } else {
-        node.counters.damaged++;
       }
       node.keyIndex.removeRecord(batch, each.id(), each.key());
     }

@@ -8,6 +8,7 @@ import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -79,8 +80,14 @@ public sealed interface BackupMessage extends ClientMessage {
    * @param end the id at which the backup ends; empty in the first section
    * @param after the last row that was read; empty to take a new snapshot
    */
-  record ReadPage(long backup, Id at, Optional<Id> end, Optional<Bookmark> after)
-      implements BackupMessage, SentOnce {}
+  record ReadPage(
+      long backup, Id at, Optional<Id> end, Optional<Bookmark> after, @Added boolean includesCaches)
+      implements BackupMessage, SentOnce {
+    /** Returns the request for another page of this section. */
+    public ReadPage resumingAt(Optional<Bookmark> bookmark) {
+      return new ReadPage(backup, at, end, bookmark, includesCaches);
+    }
+  }
 
   /** A storage key in a snapshot, whose number the leader has drawn. */
   record Bookmark(long snapshot, String key) {}

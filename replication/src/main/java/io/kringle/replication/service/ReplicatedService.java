@@ -1,5 +1,6 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Failure;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
@@ -26,6 +27,9 @@ import java.util.function.Function;
 public final class ReplicatedService<S extends ServiceState> {
   /** The maximum that a crash sets {@link ServiceContext#time} back while a deadline waits. */
   public static final Duration MAX_CLOCK_LOSS = ItemCollections.MAX_CLOCK_LOSS;
+
+  /** Rejects a request while too many changes are pending. Its sender retries it. */
+  public static final Failure BUSY = ItemCollections.BUSY;
 
   private final ServiceHost host;
   private final CollectionKind kind;

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
@@ -72,7 +73,7 @@ public final class ServiceHost {
   }
 
   /** Returns the arcs of which this node stores a replica, or is receiving one. */
-  public List<ItemCollections.Placement> placements() {
+  public List<Placement> placements() {
     return collections.placements();
   }
 

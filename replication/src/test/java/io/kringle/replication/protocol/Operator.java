@@ -64,7 +64,7 @@ record Operator(Cluster cluster) {
   }
 
   Result<Page> read(Optional<String> cursor, Arc... skipped) {
-    return node().call(done -> backups().read(cursor, List.of(skipped), done));
+    return node().call(done -> backups().read(cursor, false, List.of(skipped), done));
   }
 
   List<Page> backup(Arc... skipped) {

@@ -8,6 +8,7 @@ import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;

@@ -41,7 +41,7 @@ final class ArchitectureTest {
           .importPackages("io.kringle");
 
   private static final List<String> FEATURES =
-      List.of("store", "pubsub", "calls", "tasks", "sagas", "leases", "peers", "blobs");
+      List.of("store", "pubsub", "calls", "tasks", "sagas", "leases", "caches", "peers", "blobs");
 
   /**
    * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
@@ -102,6 +102,8 @@ final class ArchitectureTest {
             "routing",
             "replication",
             "node.spi"));
+    layers.put(
+        "caches", List.of("api", "auth", "http", "common", "ring", "replication", "node.spi"));
     layers.put("peers", List.of("api", "transport", "auth", "http", "common", "ring", "node.spi"));
     layers.put(
         "node",
@@ -133,7 +135,7 @@ final class ArchitectureTest {
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas", "peers", "blobs", "grpc", "webrtc"));
+            "sagas", "caches", "peers", "blobs", "grpc", "webrtc"));
     layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
         "cli",
@@ -195,6 +197,7 @@ final class ArchitectureTest {
               "io.kringle.tasks..",
               "io.kringle.sagas..",
               "io.kringle.leases..",
+              "io.kringle.caches..",
               "io.kringle.peers..",
               "io.kringle.blobs..")
           .and()

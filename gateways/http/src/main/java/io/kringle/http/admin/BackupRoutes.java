@@ -52,7 +52,7 @@ public final class BackupRoutes implements RouteProvider {
                 AdminPaths.BACKUP,
                 ADMIN,
                 "returns the next page of a [backup](backup.md#over-http)")
-            .parameters(flag("partial"), text("setAside"))
+            .parameters(flag("partial"), flag("caches"), text("setAside"))
             .longRunning()
             .statuses(200, 413, 415)
             .accepts(Body.TEXT)
@@ -117,7 +117,10 @@ public final class BackupRoutes implements RouteProvider {
     if (setAside.isPresent()) {
       return service.readSetAside(setAside.get(), cursor);
     }
-    return request.query().flag("partial") ? service.readAvailable(cursor) : service.read(cursor);
+    boolean includesCaches = request.query().flag("caches");
+    return request.query().flag("partial")
+        ? service.readAvailable(cursor, includesCaches)
+        : service.read(cursor, includesCaches);
   }
 
   private static CompletionStage<Response> write(Request request) {

@@ -34,9 +34,10 @@ final class BackupRoutesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "''|''|read|[Optional.empty]",
-        "''|c|read|[Optional[c]]",
-        "?partial|c|readAvailable|[Optional[c]]",
+        "''|''|read|[Optional.empty, false]",
+        "?caches|c|read|[Optional[c], true]",
+        "?partial|c|readAvailable|[Optional[c], false]",
+        "?partial&caches|c|readAvailable|[Optional[c], true]",
         "?setAside=7&partial|c|readSetAside|[7, Optional[c]]"
       })
   void theQuerySelectsTheSourceOfAPage(String query, String cursor, String method, String arguments)

@@ -26,7 +26,7 @@ record BackupForgery(List<Content> pages) {
     List<Content> pages = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
-      BackupService.Page page = source.get(backups.read(cursor));
+      BackupService.Page page = source.get(backups.read(cursor, true));
       pages.add((Content) Corpus.CODEC.decode(page.content()));
       cursor = page.next();
     } while (cursor.isPresent());

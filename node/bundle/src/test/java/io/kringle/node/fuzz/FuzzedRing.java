@@ -7,6 +7,7 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
 import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Endpoint;
@@ -42,6 +43,8 @@ final class FuzzedRing {
   private static final int GATEKEEPER = MEMBERS - 1;
   private static final Pattern SUSPENDED = Pattern.compile("collection delete ([0-9a-f]{40})");
   private static final Workload VICTIM = new Workload("victim");
+  private static final Id FIRST_CACHE_SHARD =
+      CollectionKind.CACHES.collection(Id.fromWords(1L << 55, 0, 0));
 
   /** Far more than a busy second needs, and far less than a loop between nodes sends. */
   private static final int MAX_MESSAGES_PER_SECOND = 30_000;
@@ -145,6 +148,8 @@ final class FuzzedRing {
     run(Duration.ofMillis(500));
     isLearning = false;
     learnBlobs();
+    // A real call would make hundreds of requests, which crowd out the other samples.
+    corpus.learn(new CacheMessage.Clear(VICTIM.name(), ""), Optional.of(FIRST_CACHE_SHARD));
   }
 
   /** A simulated node has the catalog of blobs, but no files for the Java API to transfer. */

@@ -1,8 +1,10 @@
 package io.kringle.node.fuzz;
 
+import io.kringle.CacheOptions;
 import io.kringle.CallOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.KringleLeases;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSaga;
@@ -122,7 +124,22 @@ record Workload(String name) {
             .pool(name + "/pool")
             .add("resource")
             .thenCompose(done -> leases.pool(name + "/pool").tryAcquire(TIME)));
+    all.addAll(caches(node));
     return all;
+  }
+
+  private List<CompletionStage<?>> caches(Kringle node) {
+    KringleCache<String> cache = cache(node);
+    CompletableFuture<String> slow = new CompletableFuture<>();
+    node.clock().after(Duration.ofMillis(1_200), () -> slow.complete("value"));
+    return List.of(
+        cache.put("stored", "value"),
+        cache.putIfAbsent("stored", "other"),
+        cache.invalidate("loaded").thenCompose(done -> cache.get("loaded", key -> "value")),
+        cache.getAsync("slow", key -> slow),
+        cache
+            .getAsync("fails", key -> CompletableFuture.failedFuture(new IllegalStateException()))
+            .exceptionally(planned -> "failed"));
   }
 
   private static List<CompletionStage<?>> tasks(KringleQueue<String> queue) {
@@ -162,11 +179,16 @@ record Workload(String name) {
     all.addAll(List.of(node.leases().list("", "", 100), node.leases().pools("", "", 100)));
     all.add(node.leases().pool(name + "/pool").status("", 100));
     all.add(node.singletons().list("", "", 100));
+    all.addAll(List.of(cache(node).get("stored"), node.caches().list("")));
     return all;
   }
 
   private KringleQueue<String> queue(Kringle node, String suffix) {
     return node.tasks().queue(name + suffix, String.class);
+  }
+
+  private KringleCache<String> cache(Kringle node) {
+    return node.caches().cache(name, String.class, CacheOptions.DEFAULT.withMaxBytes(1 << 20));
   }
 
   private KringleSaga<String> saga(Kringle node) {

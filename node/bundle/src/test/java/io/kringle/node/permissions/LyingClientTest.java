@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.KringleException;
 import io.kringle.Lease;
 import io.kringle.ManycastReplies;
@@ -22,6 +23,8 @@ import io.kringle.StoreChange;
 import io.kringle.WriteCondition;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -235,6 +238,34 @@ class LyingClientTest {
         liar.ask(shard, new LeaseMessage.ReleaseDetached(neighbour, lease.token())));
     liar.ask(shard, new LeaseMessage.Withdraw(self, List.of(id), false));
     assertThat(ring.get(member.leases().status("secret"))).isPresent();
+  }
+
+  @Test
+  void noCursorOrPrefixLeadsToAnotherCache() {
+    KringleCache<String> secret = ring.client(Grant.OPEN).caches().cache("secret", String.class);
+    ring.get(secret.put("key", "value"));
+    Id shard =
+        ring.sent.stream()
+            .filter(each -> each.message() instanceof CacheMessage.Put)
+            .flatMap(each -> each.collection().stream())
+            .findFirst()
+            .orElseThrow();
+    Liar liar = ring.liar(grant(ADMIN, OWN));
+    CacheKey key = new CacheKey("secret", "key");
+
+    assertDenied(liar.ask(shard, new CacheMessage.Get(key, 0)));
+    assertDenied(liar.ask(shard, new CacheMessage.Acquire(key, 1)));
+    assertDenied(liar.ask(shard, new CacheMessage.Release(key, 1)));
+    assertDenied(liar.ask(shard, new CacheMessage.Describe("")));
+    for (String after : List.of("", "e/", "e/secret/", "u/")) {
+      assertThat(liar.ask(shard, new CacheMessage.Clear(OWN, after)))
+          .isEqualTo(Result.ok(new CacheMessage.Removed(0, Optional.empty())));
+    }
+    assertThat(
+            value(liar.ask(shard, new CacheMessage.Describe(OWN)), CacheMessage.Description.class)
+                .caches())
+        .isEmpty();
+    assertThat(ring.get(secret.get("key"))).contains("value");
   }
 
   private static int shardOf(String lease) {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * One row of the permission matrix: a use of the Java API, and the tokens that permit it.
  *
- * @param roles any of them suffices, except for {@link Scope#KEY_WITH_ALL_ROLES}
+ * @param roles any of them suffices, unless the scope asks for all
  */
 record Operation(
     String title, Scope scope, List<Role> roles, Function<Caller, CompletionStage<?>> run) {
@@ -20,6 +20,7 @@ record Operation(
     KEY,
     KEY_WITH_ALL_ROLES,
     NAME,
+    NAME_WITH_ALL_ROLES,
     /** No prefixes. */
     RING,
     /** Any prefixes, which filter the result. */
@@ -38,13 +39,13 @@ record Operation(
     Set<Role> held = grant.roles();
     boolean hasRole =
         held.contains(Role.ADMIN)
-            || (scope == Scope.KEY_WITH_ALL_ROLES
+            || (scope == Scope.KEY_WITH_ALL_ROLES || scope == Scope.NAME_WITH_ALL_ROLES
                 ? held.containsAll(roles)
                 : roles.stream().anyMatch(held::contains));
     return hasRole
         && switch (scope) {
           case KEY, KEY_WITH_ALL_ROLES -> grant.keys().stream().anyMatch(name::startsWith);
-          case NAME -> grant.topics().stream().anyMatch(name::startsWith);
+          case NAME, NAME_WITH_ALL_ROLES -> grant.topics().stream().anyMatch(name::startsWith);
           case RING -> grant.keys().contains("") && grant.topics().contains("");
           case ANY -> true;
         };

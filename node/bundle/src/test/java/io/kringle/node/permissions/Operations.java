@@ -51,6 +51,7 @@ final class Operations {
     table.ring();
     new NamedOperations(table).add();
     new LeaseOperations(table).add();
+    new CacheOperations(table).add();
     return table.rows;
   }
 

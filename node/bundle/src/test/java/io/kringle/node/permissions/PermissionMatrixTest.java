@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.leases.messages.LeaseMessage;
@@ -52,6 +53,7 @@ class PermissionMatrixTest {
       KringleServices.onLoop KringleService.handle KringleService.handleAsync
       KringleService.deduplicated KringleService.idempotent KringleService.needs
       KringleService.anywhere KringleQueue.needs KringlePool.name
+      KringleCache.name KringleCache.stats
       KringlePeers.onMessage KringlePeers.onRequest KringlePeers.remember KringlePeers.forget
       KringlePeers.list KringleBlobs.put KringleBlobs.read
       """;
@@ -209,12 +211,15 @@ class PermissionMatrixTest {
     }
   }
 
-  /** The names of a queue are in all of its partitions, and leases are listed in all shards. */
+  /** The names of a queue are in all of its partitions, and leases and caches span all shards. */
   private static boolean isSibling(Sent request, Id other) {
     Message message = request.message();
     if (message instanceof TaskMessage.OfQueue task) {
       return other.equals(Partitions.collection(task.queue(), 0))
           || other.equals(Partitions.collection(task.queue(), 1));
+    }
+    if (message instanceof CacheMessage.Clear || message instanceof CacheMessage.Describe) {
+      return CollectionKind.of(other).equals(CollectionKind.CACHES);
     }
     return CollectionKind.of(other).equals(CollectionKind.LEASES)
         && (message instanceof LeaseMessage.Renew

@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -40,12 +41,16 @@ public final class RestoreService {
   /** An arc with more access tokens and tombstones than this does not count as empty. */
   private static final int EMPTINESS_CHECK_BYTES = 1024 * 1024;
 
+  /** Small, because the check reads this much of every shard of the caches. */
+  private static final int CHECK_CHUNK_BYTES = 4 * 1024;
+
   private static final String WAY_OUT =
       "; restore into a new ring, or merge only the records with a given key prefix into this one";
 
   private final Replica replica;
   private final Leadership leadership;
   private final Proposals proposals;
+  private final CachePurge purge;
   private int pending;
 
   /** The index of the latest entry by which this leader closes the arc. */
@@ -60,6 +65,7 @@ public final class RestoreService {
     this.replica = replica;
     this.leadership = leadership;
     this.proposals = proposals;
+    purge = new CachePurge(replica);
   }
 
   /** Whether the arc is closed to clients, or an entry that closes it is pending. */
@@ -88,19 +94,37 @@ public final class RestoreService {
     }
     Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
     if (!replica.watermark().after(entry).equals(replica.watermark())) {
-      if (replica.applied() < replica.log.last()) {
+      if (!replica.unapplied().allMatch(RestoreService::changesCaches)) {
         // A pending entry may add data, or change the mark.
         done.accept(new ClientMessage.Busy());
         return;
       }
       replica.append(entry);
       closesAt = step == Step.CLOSE ? replica.log.last() : closesAt;
+      purge.restart();
     }
+    boolean isPartial = step == Step.CLOSE && !purgeCaches();
     replyWhenApplied(
         () ->
             new BackupMessage.StepTaken(
-                replica.range(), hasMark(new RestoreMark(request.plan(), true)), false),
+                replica.range(), hasMark(new RestoreMark(request.plan(), true)), isPartial),
         done);
+  }
+
+  private static boolean changesCaches(Entry entry) {
+    return entry instanceof Entry.ChangeCollection change
+        && CollectionKind.of(change.collection()).equals(CollectionKind.CACHES);
+  }
+
+  /**
+   * Continues to remove what was cached before the restore, and returns whether that is done. Rows
+   * are written only afterwards, so a late copy of the request leaves them alone.
+   */
+  private boolean purgeCaches() {
+    if (closesAt > replica.applied()) {
+      return false;
+    }
+    return !replica.watermark().isRestoring() || lastRowAt > 0 || purge.advance();
   }
 
   /** Continues the verification, and returns the reply unless all ledgers are known to be whole. */
@@ -149,26 +173,44 @@ public final class RestoreService {
         : data().map(found -> "the ring is not empty: it has " + found + WAY_OUT);
   }
 
-  /** Describes some data of the arc. Access tokens do not count, as the operator may need one. */
+  /** Describes some data of the arc, other than caches. */
   private Optional<String> data() {
-    ArcStorage storage = replica.node.storage;
-    List<ArcStorage.StoredRecord> chunk =
-        storage.scan(replica.range(), Optional.empty(), EMPTINESS_CHECK_BYTES);
-    for (ArcStorage.StoredRecord each : chunk) {
-      if (isReceipt(each.key())) {
-        continue;
+    Optional<ArcStorage.RecordKey> after = Optional.empty();
+    long bytes = 0;
+    while (true) {
+      List<ArcStorage.StoredRecord> chunk =
+          replica.node.storage.scan(replica.range(), after, CHECK_CHUNK_BYTES);
+      if (chunk.isEmpty()) {
+        return Optional.empty();
       }
-      if (!(RecordChecksum.open(replica.node.codec, each.record()).orElse(null)
-          instanceof StoredState state)) {
-        return Optional.of("topics, queues, leases or other state");
+      for (ArcStorage.StoredRecord each : chunk) {
+        if (!StorageKeys.isOfCaches(each.id(), each.key())) {
+          Optional<String> found = describe(each);
+          if (found.isPresent()) {
+            return found;
+          }
+          bytes += each.key().length() + each.record().size();
+        }
       }
-      if (state.value().isPresent() && !each.key().startsWith(Names.INTERNAL)) {
-        return Optional.of("the key " + Names.abbreviate(each.key()));
+      if (bytes > EMPTINESS_CHECK_BYTES) {
+        return Optional.of("many recently deleted keys");
       }
+      after = Optional.of(StorageKeys.skippingCaches(ArcStorage.StoredRecord.lastKey(chunk)));
     }
-    return replica.isLastChunk(replica.range(), chunk)
-        ? Optional.empty()
-        : Optional.of("many recently deleted keys");
+  }
+
+  /** Access tokens do not count as data, as the operator may need one. */
+  private Optional<String> describe(ArcStorage.StoredRecord stored) {
+    if (isReceipt(stored.key())) {
+      return Optional.empty();
+    }
+    if (!(RecordChecksum.open(replica.node.codec, stored.record()).orElse(null)
+        instanceof StoredState state)) {
+      return Optional.of("topics, queues, leases or other state");
+    }
+    return state.value().isPresent() && !stored.key().startsWith(Names.INTERNAL)
+        ? Optional.of("the key " + Names.abbreviate(stored.key()))
+        : Optional.empty();
   }
 
   /** Even a command that changes nothing leaves a receipt. */

@@ -47,12 +47,20 @@ final class BackupSnapshots {
     final long number = node.world.random().nextLong();
     final ArcStorage.View view = node.storage.view();
     final Arc range;
+    final boolean includesCaches;
     final BackupMessage.Content header;
     Timer timeout = Timer.NONE;
 
-    Snapshot(Replica replica, Arc range) {
+    Snapshot(Replica replica, Arc range, boolean includesCaches) {
       this.range = range;
+      this.includesCaches = includesCaches;
       this.header = replica.backupHeader();
+    }
+
+    /** Jumps over the rest of a shard of the caches, unless the backup includes them. */
+    List<ArcStorage.StoredRecord> scan(Optional<ArcStorage.RecordKey> after, int maxBytes) {
+      return view.scan(
+          range, includesCaches ? after : after.map(StorageKeys::skippingCaches), maxBytes);
     }
   }
 
@@ -87,7 +95,9 @@ final class BackupSnapshots {
     }
     Snapshot snapshot =
         new Snapshot(
-            replica, request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc));
+            replica,
+            request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc),
+            request.includesCaches());
     open.put(request.backup(), snapshot);
     return page(request.backup(), snapshot, Optional.empty());
   }
@@ -103,7 +113,12 @@ final class BackupSnapshots {
       long backup, Snapshot snapshot, Optional<ArcStorage.RecordKey> after) {
     List<Row> rows = new ArrayList<>();
     Optional<ArcStorage.RecordKey> last = after;
-    for (ArcStorage.StoredRecord each : snapshot.view.scan(snapshot.range, after, PAGE_BYTES)) {
+    for (ArcStorage.StoredRecord each : snapshot.scan(after, PAGE_BYTES)) {
+      Optional<ArcStorage.RecordKey> previous = last;
+      last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
+      if (!snapshot.includesCaches && StorageKeys.isOfCaches(each.id(), each.key())) {
+        continue;
+      }
       Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
       if (value.isEmpty()) {
         close(backup);
@@ -112,11 +127,10 @@ final class BackupSnapshots {
             () -> groups.at(each.id()).ifPresent(group -> group.replica.damaged(each.id())));
         return new BackupMessage.SnapshotLost();
       }
-      rows.addAll(BackupRows.of(last, each, value.get()));
-      last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
+      rows.addAll(BackupRows.of(previous, each, value.get()));
     }
     Optional<Bookmark> next =
-        last.filter(key -> !snapshot.view.scan(snapshot.range, Optional.of(key), 1).isEmpty())
+        last.filter(key -> !snapshot.scan(Optional.of(key), 1).isEmpty())
             .map(key -> new Bookmark(snapshot.number, key.key()));
     snapshot.timeout.cancel();
     snapshot.timeout =

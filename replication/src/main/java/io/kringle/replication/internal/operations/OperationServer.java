@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.common.Callbacks;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Placement;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
@@ -193,11 +193,11 @@ public final class OperationServer {
     leading(request.at(), reply).ifPresent(here -> here.watch(sender, request, reply));
   }
 
-  List<ItemCollections.Placement> placements() {
+  List<Placement> placements() {
     return groups.all().stream()
         .map(group -> group.replica)
         .filter(Replica::isAlive)
-        .map(here -> new ItemCollections.Placement(here.range(), here.configuration().members()))
+        .map(here -> new Placement(here.range(), here.configuration().members()))
         .toList();
   }
 

@@ -44,13 +44,20 @@ public final class RingBackups implements Backups {
 
   @Override
   public void read(
-      Optional<String> cursor, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
+      Optional<String> cursor,
+      boolean includesCaches,
+      List<Arc> skipped,
+      Consumer<Result<BackupService.Page>> done) {
     Optional<ReadPage> request =
         cursor.isPresent()
             ? parse(cursor.get())
             : Optional.of(
                 new ReadPage(
-                    node.world.random().nextLong(), Id.ZERO, Optional.empty(), Optional.empty()));
+                    node.world.random().nextLong(),
+                    Id.ZERO,
+                    Optional.empty(),
+                    Optional.empty(),
+                    includesCaches));
     if (request.isEmpty()) {
       client.fail(done, Failure.Kind.INVALID, "the backup cursor is malformed");
       return;
@@ -83,9 +90,7 @@ public final class RingBackups implements Backups {
           if (reply instanceof PageReply page) {
             done.accept(Result.ok(page(request, page)));
           } else if (request.after().isPresent()) {
-            fetch(
-                new ReadPage(request.backup(), request.at(), request.end(), Optional.empty()),
-                done);
+            fetch(request.resumingAt(Optional.empty()), done);
           } else {
             done.accept(
                 Result.failed(Failure.Kind.UNAVAILABLE, "a damaged record is being repaired"));
@@ -104,8 +109,7 @@ public final class RingBackups implements Backups {
         node.codec.encode(reply.content()),
         isLast
             ? cursorAfter(request, reply.range())
-            : Optional.of(
-                cursor(new ReadPage(request.backup(), request.at(), request.end(), reply.next()))));
+            : Optional.of(cursor(request.resumingAt(reply.next()))));
   }
 
   private BackupService.Page missing(ReadPage request, Arc skipped) {
@@ -130,7 +134,12 @@ public final class RingBackups implements Backups {
         ? Optional.empty()
         : Optional.of(
             cursor(
-                new ReadPage(request.backup(), section.to(), Optional.of(end), Optional.empty())));
+                new ReadPage(
+                    request.backup(),
+                    section.to(),
+                    Optional.of(end),
+                    Optional.empty(),
+                    request.includesCaches())));
   }
 
   private String cursor(ReadPage next) {

@@ -9,6 +9,7 @@ import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;

@@ -2,6 +2,7 @@ package io.kringle.replication.messages.stored;
 
 import io.kringle.Names;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Id;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -17,6 +18,9 @@ public final class StorageKeys {
   private static final String LEDGER = Names.RESERVED;
   private static final int HEX = 2 * Id.BYTES;
   private static final String COLLECTION = LEDGER + "s";
+
+  /** Sorts after the keys of all items of a collection. */
+  private static final String AFTER_COLLECTION = LEDGER + "t";
 
   /** Matches the key of a ledger, a ledger item or a collection item. */
   private static final Pattern RESERVED_KEY =
@@ -48,6 +52,18 @@ public final class StorageKeys {
     return key.startsWith(COLLECTION)
         ? Optional.of(key.substring(COLLECTION.length() + HEX))
         : Optional.empty();
+  }
+
+  /** Whether a stored value is an item of the caches, which a ring can do without. */
+  public static boolean isOfCaches(Id id, String key) {
+    return key.startsWith(COLLECTION) && CollectionKind.of(id).equals(CollectionKind.CACHES);
+  }
+
+  /** Returns the position after which a scan continues if it skips the items of the caches. */
+  public static ArcStorage.RecordKey skippingCaches(ArcStorage.RecordKey last) {
+    return isOfCaches(last.id(), last.key())
+        ? new ArcStorage.RecordKey(last.id(), AFTER_COLLECTION)
+        : last;
   }
 
   /** Returns the id and key under which any kind of value is stored. */

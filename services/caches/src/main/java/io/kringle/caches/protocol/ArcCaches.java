@@ -9,7 +9,7 @@ import io.kringle.caches.messages.CacheMessage.Totals;
 import io.kringle.common.Alarm;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.ReplicatedService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class ArcCaches {
   /** Evicts entries until one of this size fits. Returns false if it cannot fit. */
   Result<Boolean> makeRoom(String cache, long maxBytes, long size) {
     if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES) {
-      return Result.failed(ItemCollections.BUSY);
+      return Result.failed(ReplicatedService.BUSY);
     }
     measureIfDue();
     long charged = size + CacheLayout.usageBytes(cache);

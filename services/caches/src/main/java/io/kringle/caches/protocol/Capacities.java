@@ -4,7 +4,7 @@ import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheMessage.Capacity;
 import io.kringle.caches.messages.CacheMessage.CapacityRequest;
 import io.kringle.common.BoundedMap;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
@@ -69,7 +69,7 @@ final class Capacities {
   /** Returns the capacity of this node for each of its shards. */
   Capacity own() {
     long shards = 0;
-    for (ItemCollections.Placement placement : host.placements()) {
+    for (Placement placement : host.placements()) {
       shards += CacheLayout.SHARDS.stream().filter(placement.arc()::contains).count();
     }
     return of(config, host.space(), Math.max(1, shards));

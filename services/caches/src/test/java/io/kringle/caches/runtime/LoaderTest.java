@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCache;
 import io.kringle.KringleCaches;
+import io.kringle.KringleCodec;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
+import io.kringle.ring.Id;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,16 +25,14 @@ final class LoaderTest extends CacheRing {
   /** The loads that have begun, in order. */
   private final List<CompletableFuture<String>> loads = new ArrayList<>();
 
+  private CompletableFuture<String> begin() {
+    loads.add(new CompletableFuture<>());
+    return loads.get(loads.size() - 1);
+  }
+
   private CompletableFuture<String> call(KringleCache<String> cache) {
     CompletableFuture<String> result =
-        cache
-            .getAsync(
-                "apple",
-                key -> {
-                  loads.add(new CompletableFuture<>());
-                  return loads.get(loads.size() - 1);
-                })
-            .toCompletableFuture();
+        cache.getAsync("apple", any -> begin()).toCompletableFuture();
     run(0.1);
     return result;
   }
@@ -174,6 +175,69 @@ final class LoaderTest extends CacheRing {
             .mapToObj(n -> cache.get("a" + n, a -> cache.get("b" + n, b -> "5").await()))
             .toList();
 
+    callers.forEach(caller -> assertThat(get(caller)).isEqualTo("5"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0, 0.5})
+  void aQueuedLoadStartsWhenTheLoadersAheadOfItNeedItsValue(double secondsQueued) {
+    KringleCache<String> cache = cache(0);
+    KringleFuture<String> gate =
+        cache(1, "gate", CacheOptions.DEFAULT).getAsync("open", any -> begin());
+    List<KringleFuture<String>> callers =
+        IntStream.range(0, 100)
+            .mapToObj(n -> cache.get("a" + n, a -> cache.get(gate.await(), b -> "5").await()))
+            .toList();
+    run(1);
+    KringleFuture<String> queued = cache.get("b", b -> "5");
+    run(secondsQueued);
+
+    finish(0, "b");
+    run(1);
+
+    assertThat(queued.toCompletableFuture()).isCompletedWithValue("5");
+    callers.forEach(caller -> assertThat(get(caller)).isEqualTo("5"));
+  }
+
+  @Test
+  void aValueThatCannotBeSerializedFailsItsCallerAtOnce() {
+    KringleCodec overflowing =
+        new KringleCodec() {
+          @Override
+          public byte[] encode(Object value, Type type) {
+            throw new StackOverflowError();
+          }
+
+          @Override
+          public Object decode(byte[] bytes, Type type) {
+            return List.of();
+          }
+        };
+    CacheOptions options = CacheOptions.DEFAULT.withCodec(overflowing);
+
+    assertFails(
+        Kind.REFUSED,
+        ring.node(0).caches().cache("prices", List.class, options).get("apple", key -> List.of()));
+  }
+
+  @Test
+  void loadsBeyondTheMemoryOfAShardWaitForTheirTurn() {
+    KringleCache<String> cache = cache(0);
+    List<KringleFuture<String>> callers =
+        IntStream.iterate(0, n -> n + 1)
+            .mapToObj(n -> n + "k".repeat(790))
+            .filter(key -> (Id.ofKey("e/prices/" + key).low() & 0xff) == 0)
+            .limit(60)
+            .map(key -> cache.getAsync(key, any -> begin()))
+            .toList();
+    run(1);
+
+    assertThat(loads).hasSizeBetween(1, callers.size() - 1);
+    for (int load = 0; load < callers.size(); load++) {
+      int next = load;
+      ring.await(() -> loads.size() > next, Duration.ofSeconds(2));
+      loads.get(load).complete("5");
+    }
     callers.forEach(caller -> assertThat(get(caller)).isEqualTo("5"));
   }
 }
