@@ -135,4 +135,15 @@ final class BackupCommandTest {
       }
     }
   }
+
+  @Test
+  void cachesAreBackedUpOnlyOnRequest() {
+    try (Kringle node = start()) {
+      node.caches().cache("prices", String.class).put("apple", "5").await();
+      String file = directory.resolve("ring.backup").toString();
+
+      assertThat(run(0, node, "backup", file)).contains(" 0 other items");
+      assertThat(run(0, node, "backup", file, "--caches")).doesNotContain(" 0 other items");
+    }
+  }
 }

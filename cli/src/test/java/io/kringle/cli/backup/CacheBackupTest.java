@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,9 @@ import org.junit.jupiter.api.Test;
 final class CacheBackupTest {
   private static final String VALUE = "x".repeat(20_000);
   private static final int KEYS = 100;
+  private static final RestorePlan PLAN = new RestorePlan(1, 0, 1);
 
+  private final Codec codec = new KryoCodec(Schemas.all());
   private final SimulatedRing<Kringle> original = SimulatedRing.builder().nodes(2).seed(1).start();
   private final SimulatedRing<Kringle> restored = SimulatedRing.builder().nodes(3).seed(2).start();
 
@@ -138,29 +141,40 @@ final class CacheBackupTest {
     assertThat(status(restored).entries()).isEqualTo(KEYS);
   }
 
-  @Test
-  void forgedTotalsBreakNeitherMetricsNorTheList() {
-    fill(original, 0);
-    Codec codec = new KryoCodec(Schemas.all());
-    Stored.CollectionItem huge =
-        new Stored.CollectionItem(0, Bytes.of(codec.encode(new Usage(1L << 50, 1L << 50, 0))));
-    RestorePlan plan = new RestorePlan(1, 0, 1);
-    SimulatedEndpoint target = new SimulatedEndpoint(restored);
-    target.begin(plan);
+  /** Begins a restore, and writes the rows of a backup with caches. */
+  private void writeRows(SimulatedEndpoint target, UnaryOperator<Row> change) {
+    target.begin(PLAN);
     Optional<String> cursor = Optional.empty();
     do {
       BackupService.Page page =
           original.node(0).feature(BackupService.class).read(cursor, true).await();
       Content content = (Content) codec.decode(page.content());
-      List<Row> totals =
-          content.rows().stream()
-              .filter(row -> row.key().endsWith("u/prices"))
-              .map(row -> new Row(row.key(), huge))
-              .toList();
-      target.write(plan, Optional.empty(), codec.encode(content.with(totals)));
+      List<Row> rows = content.rows().stream().map(change).toList();
+      target.write(PLAN, Optional.empty(), codec.encode(content.with(rows)));
       cursor = page.next();
     } while (cursor.isPresent());
-    target.finish(plan);
+  }
+
+  @Test
+  void aLateCopyOfTheFirstRequestLeavesRestoredEntriesAlone() {
+    fill(original, 0);
+    SimulatedEndpoint target = new SimulatedEndpoint(restored);
+    writeRows(target, row -> row);
+
+    target.begin(PLAN);
+    target.finish(PLAN);
+
+    assertThat(cache(restored).clear().await()).isEqualTo(KEYS);
+  }
+
+  @Test
+  void forgedTotalsBreakNeitherMetricsNorTheList() {
+    fill(original, 0);
+    Stored huge =
+        new Stored.CollectionItem(0, Bytes.of(codec.encode(new Usage(1L << 50, 1L << 50, 0))));
+    SimulatedEndpoint target = new SimulatedEndpoint(restored);
+    writeRows(target, row -> row.key().endsWith("u/prices") ? new Row(row.key(), huge) : row);
+    target.finish(PLAN);
 
     assertThat(status(restored).entries()).isPositive();
     assertThat(IntStream.range(0, restored.size()))

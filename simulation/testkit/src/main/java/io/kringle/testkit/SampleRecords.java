@@ -89,7 +89,7 @@ public final class SampleRecords {
       return of(type);
     } else if (type == boolean.class) {
       return turn % 2 == 0;
-    } else if (type == int.class) {
+    } else if (type == int.class || type == Integer.class) {
       return scalars.ofInts();
     } else if (type == long.class || type == Long.class) {
       return scalars.ofLongs();

@@ -225,8 +225,11 @@ final class ArcCaches {
         .toList();
   }
 
+  /** The totals of a forged backup may add up to more than any cache can have. */
   private static Totals totals(String cache, Account account) {
-    Usage usage = new Usage(account.entries, account.size, account.maxBytes);
+    long max = CachesConfig.MAX_BYTES;
+    Usage usage =
+        new Usage(Math.min(max, account.entries), Math.min(max, account.size), account.maxBytes);
     return new Totals(cache, usage, account.hits, account.misses, account.evictions);
   }
 

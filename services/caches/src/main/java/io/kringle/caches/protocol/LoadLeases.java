@@ -1,6 +1,7 @@
 package io.kringle.caches.protocol;
 
 import io.kringle.KringleCache;
+import io.kringle.caches.messages.CacheKey;
 import io.kringle.common.Timer;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.ServiceContext;
@@ -19,6 +20,9 @@ import java.util.OptionalLong;
 final class LoadLeases {
 
   private static final int LEASE_BYTES = 256;
+
+  /** All shards together leave most of a leader's memory to the other features. */
+  private static final int MEMORY_DIVISOR = 4 * CacheKey.SHARDS;
 
   private final ServiceContext context;
   private final Map<String, Lease> leases = new LinkedHashMap<>();
@@ -39,10 +43,16 @@ final class LoadLeases {
     this.context = context;
   }
 
-  /** Returns the token of the session's lease; empty if another session has the key. */
+  /**
+   * Returns the token of the session's lease; empty if another session has the key, or the leases
+   * of the shard fill its memory.
+   */
   OptionalLong acquire(String key, long session) {
     Lease lease = leases.get(key);
     if (lease == null) {
+      if (heapBytes > context.host().memory().limitBytes() / MEMORY_DIVISOR) {
+        return OptionalLong.empty();
+      }
       lease = new Lease(session, context.random().nextLong() | 1);
       leases.put(key, lease);
       heapBytes += bytesOf(key);

@@ -46,10 +46,16 @@ public final class Loads {
   long started;
   long failed;
 
-  /** Starts the application's loader, and passes its value or failure on in a later step. */
-  @FunctionalInterface
+  /** Runs the application's loader for one call. */
   public interface Loader {
+    /** Starts or queues a load, and passes its value or failure on in a later step. */
     void load(Consumer<Result<Bytes>> done);
+
+    /** Whether the call is made by another loader, whose thread may be waiting for it. */
+    boolean isNested();
+
+    /** Gives the latest load a thread at once, if it is still queued. */
+    void expedite();
   }
 
   /** Tells where a value comes from. */
@@ -87,6 +93,8 @@ public final class Loads {
     flight.startTimeout(caller);
     if (isNew) {
       flight.acquire();
+    } else if (loader.isNested()) {
+      flight.expedite();
     }
   }
 
@@ -168,6 +176,16 @@ public final class Loads {
       startTimeout(load.caller());
       renewLater(token);
       load.caller().loader.load(value -> onLoaded(load, value));
+      if (callers.stream().anyMatch(caller -> caller.loader.isNested())) {
+        expedite();
+      }
+    }
+
+    /** The loaders that wait for this key may have all the threads for which its load is queued. */
+    void expedite() {
+      if (running != null) {
+        running.caller().loader.expedite();
+      }
     }
 
     private void renewLater(long token) {

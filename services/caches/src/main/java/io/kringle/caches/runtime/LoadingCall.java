@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,7 +75,7 @@ final class LoadingCall<T> {
                         key,
                         cache.retention,
                         cache.options.loadTimeout(),
-                        result -> submit(stack, result),
+                        new Submitter(stack),
                         done))
         .exceptionallyCompose(
             thrown -> {
@@ -85,16 +86,50 @@ final class LoadingCall<T> {
         .thenCompose(this::convert);
   }
 
-  /**
-   * A nested load gets a thread at once, because the loads that wait for it may have all others.
-   */
-  private void submit(ProtocolStack stack, Consumer<Result<Bytes>> done) {
-    Runnable run = () -> run(result -> cache.calls.enter(stack, () -> done.accept(result)));
-    if (!outer.isEmpty()) {
-      cache.caches.context.handlers().run(cache.loaderName(), run);
-    } else if (!cache.tryQueue(run)) {
-      String reason = "too many loads wait for a thread, because " + cache.loaderName() + " hangs";
-      cache.calls.enter(stack, () -> done.accept(Result.failed(Failure.Kind.OVERLOADED, reason)));
+  /** Passes the loads of this call to threads. Used on the event loop. */
+  private final class Submitter implements Loads.Loader {
+    private final ProtocolStack stack;
+    private @Nullable Runnable queued;
+
+    Submitter(ProtocolStack stack) {
+      this.stack = stack;
+    }
+
+    @Override
+    public void load(Consumer<Result<Bytes>> done) {
+      AtomicBoolean hasStarted = new AtomicBoolean();
+      Runnable once =
+          () -> {
+            if (!hasStarted.getAndSet(true)) {
+              run(result -> cache.calls.enter(stack, () -> done.accept(result)));
+            }
+          };
+      if (isNested()) {
+        start(once);
+      } else if (cache.tryQueue(once)) {
+        queued = once;
+      } else {
+        String reason =
+            "too many loads wait for a thread, because " + cache.loaderName() + " hangs";
+        cache.calls.enter(stack, () -> done.accept(Result.failed(Failure.Kind.OVERLOADED, reason)));
+      }
+    }
+
+    @Override
+    public boolean isNested() {
+      return !outer.isEmpty();
+    }
+
+    @Override
+    public void expedite() {
+      if (queued != null) {
+        start(queued);
+        queued = null;
+      }
+    }
+
+    private void start(Runnable load) {
+      cache.caches.context.handlers().run(cache.loaderName(), load);
     }
   }
 
@@ -110,9 +145,9 @@ final class LoadingCall<T> {
       Handlers.call(
           () ->
               Handlers.stageOf(loader)
+                  .thenApply(this::encode)
                   .whenComplete(
-                      (value, thrown) ->
-                          done.accept(thrown == null ? encode(value) : refused(thrown))),
+                      (result, thrown) -> done.accept(thrown == null ? result : refused(thrown))),
           error -> done.accept(refused(error)));
     } finally {
       loading.set(before);
