@@ -19,8 +19,10 @@ import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,12 +38,18 @@ import java.util.function.Consumer;
  * Lists all nodes of the ring by asking each discovered node for its peers. The walk queries every
  * peer that an earlier response names as a leaf or as a member of a replica group. Each node is
  * named by many others, so a single node cannot hide one. Used in steps of one node.
+ *
+ * <p>A node may be named at several addresses. They are tried one at a time, because a failed dial
+ * fails all requests to that id.
  */
 final class RingWalk {
 
   private static final AskOptions TIMEOUT =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
   private static final int CONCURRENCY = 16;
+
+  /** The ring probes an address that has failed, and those dials fail requests to the id too. */
+  private static final Duration NEXT_ADDRESS_DELAY = Duration.ofMillis(250);
 
   /** Limits the queries that one response can cause. */
   private static final int MAX_NEW_PEERS = 128;
@@ -53,13 +61,16 @@ final class RingWalk {
   private final BiConsumer<MemberList, Collection<NodeDescription>> done;
   private final Set<Peer> named = new HashSet<>();
   private final Queue<Peer> waiting = new ArrayDeque<>();
+
+  /** The nodes with a query in flight, and the other addresses at which they were named. */
+  private final Map<Id, List<Peer>> inFlight = new HashMap<>();
+
   private final Map<Id, NodeDescription> responses = new LinkedHashMap<>();
   private final Map<Id, Peer> silent = new LinkedHashMap<>();
   private NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.empty());
   private Consumer<Failure> denied = denial -> {};
   private Id origin = Id.ZERO;
   private Timer deadline = Timer.NONE;
-  private int inFlight;
   private boolean finished;
 
   /** Creates a walk that queries only the nodes in {@code sector}. */
@@ -107,18 +118,21 @@ final class RingWalk {
   }
 
   private void proceed() {
-    while (!finished && inFlight < CONCURRENCY && !waiting.isEmpty()) {
-      if (responses.containsKey(waiting.element().id())) {
+    while (!finished && inFlight.size() < CONCURRENCY && !waiting.isEmpty()) {
+      Id id = waiting.element().id();
+      if (responses.containsKey(id)) {
         waiting.remove();
-      } else if (responses.size() + silent.size() + inFlight < KringleMembers.MAX_MEMBERS) {
+      } else if (inFlight.containsKey(id)) {
+        inFlight.get(id).add(waiting.remove());
+      } else if (responses.size() + silent.size() + inFlight.size() < KringleMembers.MAX_MEMBERS) {
         Peer peer = waiting.remove();
-        inFlight++;
+        inFlight.put(id, new ArrayList<>());
         routing.ask(peer, request, TIMEOUT, reply -> answered(peer, reply));
       } else {
         break;
       }
     }
-    if (inFlight == 0) {
+    if (inFlight.isEmpty()) {
       finish(
           responses.isEmpty()
               || !waiting.isEmpty()
@@ -127,7 +141,6 @@ final class RingWalk {
   }
 
   private void answered(Peer peer, Result<Message> reply) {
-    inFlight--;
     if (reply.denial().isPresent() && !finished) {
       finished = true;
       deadline.cancel();
@@ -139,6 +152,15 @@ final class RingWalk {
     } else if (!responses.containsKey(peer.id())) {
       silent.putIfAbsent(peer.id(), peer);
     }
+    if (responses.containsKey(peer.id()) || inFlight.getOrDefault(peer.id(), List.of()).isEmpty()) {
+      release(peer.id());
+    } else {
+      world.after(NEXT_ADDRESS_DELAY, () -> release(peer.id()));
+    }
+  }
+
+  private void release(Id id) {
+    Optional.ofNullable(inFlight.remove(id)).ifPresent(waiting::addAll);
     proceed();
   }
 
@@ -167,7 +189,11 @@ final class RingWalk {
   }
 
   private RingMember absent(Peer peer) {
-    boolean stopped = responses.values().stream().anyMatch(node -> node.stopped().contains(peer));
+    boolean stopped =
+        responses.values().stream()
+            .flatMap(node -> node.stopped().stream())
+            .anyMatch(
+                each -> each.id().equals(peer.id()) && each.incarnation() == peer.incarnation());
     return lastSeen
         .getOrDefault(peer.id(), NodeMessage.Profile.UNKNOWN.toMember(peer))
         .withState(stopped ? State.STOPPED : State.UNREACHABLE);

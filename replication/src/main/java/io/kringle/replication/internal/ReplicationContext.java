@@ -278,6 +278,11 @@ public final class ReplicationContext {
     return leavingPeers.contains(member);
   }
 
+  /** Returns a member at its current address. A configuration keeps the one at which it joined. */
+  public Peer current(Peer member) {
+    return ring.find(member.id()).filter(now -> Configuration.same(now, member)).orElse(member);
+  }
+
   /**
    * Sends to the member's current address. A promise waits until this node knows that its disk
    * still has all earlier promises.

@@ -59,7 +59,8 @@ public final class LeadershipTransfer {
 
   /** Redirects the waiting writes after the step-down. */
   void end() {
-    ClientMessage.NotLeader elsewhere = new ClientMessage.NotLeader(successor, List.of());
+    ClientMessage.NotLeader elsewhere =
+        new ClientMessage.NotLeader(successor.map(replica.node::current), List.of());
     takeHeld().forEach(write -> write.caller().accept(elsewhere));
   }
 

@@ -348,7 +348,7 @@ public final class OperationServer {
             ? here.get().leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
     return new ClientMessage.NotLeader(
-        leader, others.stream().filter(peer -> !node.isSelf(peer)).toList());
+        leader, others.stream().filter(peer -> !node.isSelf(peer)).map(node::current).toList());
   }
 
   /** With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. */
