@@ -6,19 +6,20 @@ import io.kringle.StoreWatch;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.replication.WatchTarget;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Tracks the open watches of the Java API, to reopen them after a restart of the node. */
 final class StoreWatches {
   private final CallQueue calls;
-  private final Set<LiveWatch> open = ConcurrentHashMap.newKeySet();
+  private final Set<LiveWatch> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
   StoreWatches(CallQueue calls) {
     this.calls = calls;
@@ -56,6 +57,6 @@ final class StoreWatches {
   }
 
   void reopen() {
-    open.forEach(LiveWatch::reopen);
+    List.copyOf(open).forEach(LiveWatch::reopen);
   }
 }

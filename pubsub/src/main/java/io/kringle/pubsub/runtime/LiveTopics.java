@@ -29,11 +29,12 @@ import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -44,7 +45,7 @@ record LiveTopics(
     implements KringleTopics {
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
-    this(calls, handlers, types, ConcurrentHashMap.newKeySet());
+    this(calls, handlers, types, Collections.synchronizedSet(new LinkedHashSet<>()));
   }
 
   @Override
@@ -234,6 +235,13 @@ record LiveTopics(
    * wait.
    */
   void leave() {
-    consumers.stream().filter(LiveConsumer::commitsOnClose).forEach(LiveConsumer::disconnect);
+    List.copyOf(consumers).stream()
+        .filter(LiveConsumer::commitsOnClose)
+        .forEach(LiveConsumer::disconnect);
+  }
+
+  /** Resumes the consumers after a restart of the node, in the order in which they were opened. */
+  void reopen() {
+    List.copyOf(consumers).forEach(LiveConsumer::reopen);
   }
 }

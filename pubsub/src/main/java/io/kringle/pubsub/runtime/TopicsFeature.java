@@ -80,7 +80,7 @@ public final class TopicsFeature implements Feature {
 
     @Override
     public void restarted() {
-      topics.consumers().forEach(LiveConsumer::reopen);
+      topics.reopen();
     }
 
     @Override

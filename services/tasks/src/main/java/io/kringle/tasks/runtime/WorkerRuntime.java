@@ -7,12 +7,13 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.tasks.TaskPerformer;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The runtime of a feature that runs tasks. It tracks the workers across the restarts of a node.
@@ -21,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public abstract class WorkerRuntime implements FeatureRuntime {
   protected final NodeContext context;
 
-  /** A closed worker stays here until its last task has ended. */
-  private final Set<LiveWorker> work = ConcurrentHashMap.newKeySet();
+  /** A closed worker stays here until its last task has ended. Ordered, for simulations. */
+  private final Set<LiveWorker> work = Collections.synchronizedSet(new LinkedHashSet<>());
 
   private volatile boolean isStopping;
 
@@ -66,13 +67,13 @@ public abstract class WorkerRuntime implements FeatureRuntime {
 
   @Override
   public void close() {
-    work.forEach(LiveWorker::abandon);
+    List.copyOf(work).forEach(LiveWorker::abandon);
   }
 
   /** Resumes polling after a restart of the node. */
   @Override
   public void restarted() {
-    work.forEach(LiveWorker::open);
+    List.copyOf(work).forEach(LiveWorker::open);
   }
 
   /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
@@ -80,6 +81,6 @@ public abstract class WorkerRuntime implements FeatureRuntime {
   public CompletionStage<Void> drain() {
     isStopping = true;
     return CompletableFuture.allOf(
-        work.stream().map(LiveWorker::end).toArray(CompletableFuture<?>[]::new));
+        List.copyOf(work).stream().map(LiveWorker::end).toArray(CompletableFuture<?>[]::new));
   }
 }
