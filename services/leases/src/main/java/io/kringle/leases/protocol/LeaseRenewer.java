@@ -57,22 +57,17 @@ final class LeaseRenewer {
     private final ShardTokens message;
     private final Duration shortestTtl;
 
-    /** No held lease among them runs out before this time. */
-    private long validUntil;
-
-    ShardLeases(int shard, List<Sent> all) {
+    ShardLeases(int shard, List<Sent> all, long now) {
       this.all = all;
       List<Long> held = new ArrayList<>();
       List<Long> waiting = new ArrayList<>();
       Duration ttl = KringleLeases.MAX_TTL;
-      validUntil = all.get(0).lease().validUntil;
       for (Sent each : all) {
         LocalLease lease = each.lease();
-        if (lease.state != LocalLease.State.ENDED) {
+        if (lease.state != LocalLease.State.ENDED && !lease.hasLapsed(now)) {
           (lease.isGranted() ? held : waiting).add(each.token());
         }
         ttl = lease.spec.ttl().compareTo(ttl) < 0 ? lease.spec.ttl() : ttl;
-        validUntil = lease.validUntil - validUntil < 0 ? lease.validUntil : validUntil;
       }
       message = new ShardTokens(shard, held, waiting);
       shortestTtl = ttl;
@@ -114,10 +109,8 @@ final class LeaseRenewer {
 
   private void round() {
     long now = world.clock();
-    Map<Integer, ShardLeases> byShard =
-        unchanged
-            .filter(last -> last.values().stream().allMatch(each -> each.validUntil - now > 0))
-            .orElseGet(() -> collect(now));
+    leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(client::onLost);
+    Map<Integer, ShardLeases> byShard = unchanged.orElseGet(() -> collect(now));
     Map<Long, Map<Integer, ShardLeases>> byArc = new LinkedHashMap<>();
     byShard.forEach(
         (shard, leases) -> {
@@ -132,9 +125,7 @@ final class LeaseRenewer {
     byArc.values().forEach(this::send);
   }
 
-  /** Ends the leases that have lapsed, and groups the others. */
   private Map<Integer, ShardLeases> collect(long now) {
-    leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(client::onLost);
     Map<Integer, List<Sent>> sent = new HashMap<>();
     for (LocalLease lease : leases) {
       if (lease.token != 0) {
@@ -143,13 +134,15 @@ final class LeaseRenewer {
       }
     }
     Map<Integer, ShardLeases> byShard = new TreeMap<>();
-    sent.forEach((shard, all) -> byShard.put(shard, new ShardLeases(shard, all)));
+    sent.forEach((shard, all) -> byShard.put(shard, new ShardLeases(shard, all, now)));
     unchanged = Optional.of(byShard);
     return byShard;
   }
 
   void renewNow(LocalLease lease) {
-    send(lease.shard, new ShardLeases(lease.shard, List.of(new Sent(lease, lease.token))));
+    send(
+        lease.shard,
+        new ShardLeases(lease.shard, List.of(new Sent(lease, lease.token)), world.clock()));
   }
 
   private void send(int shard, ShardLeases leases) {
@@ -180,7 +173,7 @@ final class LeaseRenewer {
               (shard, leases) -> {
                 if (arcs.remove(shard) != null) {
                   // Leases may have ended or been granted in the meantime.
-                  send(shard, new ShardLeases(shard, leases.all));
+                  send(shard, new ShardLeases(shard, leases.all, world.clock()));
                 }
               });
         });
@@ -200,7 +193,6 @@ final class LeaseRenewer {
         client.onRenewed(lease, sentAt, now);
       }
     }
-    leases.validUntil = sentAt + LeaseSpec.validity(leases.shortestTtl).toNanos();
     result.granted().forEach(client::onGranted);
   }
 
