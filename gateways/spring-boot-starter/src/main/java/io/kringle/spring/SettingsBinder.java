@@ -2,6 +2,7 @@ package io.kringle.spring;
 
 import io.kringle.node.config.Artifacts;
 import io.kringle.node.config.MissingArtifactException;
+import io.kringle.node.config.NodeSettings;
 import io.kringle.node.config.SettingDescription;
 import io.kringle.node.config.Suggestions;
 import java.math.BigDecimal;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,9 +45,6 @@ final class SettingsBinder {
       Set.of(
           StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
           StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-
-  /** Finds an access token or a private key. */
-  private static final Pattern SECRET = Pattern.compile("kringle_\\p{XDigit}+_|PRIVATE KEY");
 
   private final Environment environment;
   private final List<SettingDescription> settings = SettingDescription.all();
@@ -159,7 +156,7 @@ final class SettingsBinder {
       ConfigurationProperty property = source.getConfigurationProperty(name);
       Object value = property == null ? null : property.getValue();
       String reason = "Kringle has no such setting; " + hint.orElse("see docs/configuration.md");
-      if (SECRET.matcher(String.valueOf(value)).find()) {
+      if (NodeSettings.containsSecret(String.valueOf(value))) {
         // Spring reports the other exception with the value, which it looks up itself.
         throw new IllegalArgumentException("Property " + name + " is invalid: " + reason);
       }

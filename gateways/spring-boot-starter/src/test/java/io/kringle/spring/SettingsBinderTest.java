@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -84,9 +86,11 @@ final class SettingsBinderTest {
         .hasMessageContaining("no such setting");
   }
 
-  @Test
-  void aTokenInAnUnknownPropertyIsNotQuoted() {
-    Map<String, Object> typo = Map.of("kringle.tokn", "kringle_0123456789abcdef_c2VjcmV0");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"kringle_0123456789abcdef_", "kringle_local_", "-----BEGIN PRIVATE KEY-----"})
+  void aSecretInAnUnknownPropertyIsNotQuoted(String start) {
+    Map<String, Object> typo = Map.of("kringle.tokn", start + "c2VjcmV0");
 
     assertThatThrownBy(() -> bind(typo, Map.of()))
         .isNotInstanceOf(InvalidConfigurationPropertyValueException.class)

@@ -103,17 +103,30 @@ public final class NodeSettings {
     }
   }
 
+  /** Returns whether a value has an access token or a key, so that no error may quote it. */
+  public static boolean containsSecret(String text) {
+    return containsPem(text) || containsToken(text);
+  }
+
+  private static boolean containsPem(String text) {
+    return text.contains("-----BEGIN ");
+  }
+
+  private static boolean containsToken(String text) {
+    return !Tokens.redact(text).equals(text);
+  }
+
   /** The error about a missing file would quote its name, and so put the secret into the log. */
   private static void rejectMisplacedSecret(String name, ConfigValue value) {
     String text = String.valueOf(value.unwrapped());
     String setting = KnownSettings.ROOT + "." + name + " in ";
-    if (text.contains("-----BEGIN ")) {
+    if (containsPem(text)) {
       throw new IllegalArgumentException(
           setting
               + KnownSettings.where(value)
               + " contains a key or certificate: save it in a file, and give the file's name");
     }
-    if (name.startsWith("security.") && !Tokens.redact(text).equals(text)) {
+    if (name.startsWith("security.") && containsToken(text)) {
       throw new IllegalArgumentException(
           setting
               + KnownSettings.where(value)
