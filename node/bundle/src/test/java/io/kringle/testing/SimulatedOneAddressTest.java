@@ -107,7 +107,10 @@ class SimulatedOneAddressTest {
       assertThat(node.health().await().isReady()).isFalse();
       assertThat(ring.member(client).ring().leafSet().peers()).hasSize(3);
       assertThatThrownBy(() -> node.store().get("bread").await())
-          .hasMessageContaining("balancer:7400: no route to host");
+          .hasMessageContaining("no member of its ring: balancer:7400")
+          .message()
+          .containsOnlyOnce(": no route to host")
+          .containsOnlyOnce(" (no member responds)");
       ring.heal();
       incrementAll(node, 2);
     }
@@ -121,7 +124,7 @@ class SimulatedOneAddressTest {
 
       assertThatThrownBy(() -> ring.node(0).store().put("bread", "rye").await())
           .hasMessageContainingAll(
-              "this node cannot reach", "node1:7400 (connection refused)", "node2:7400");
+              "this node cannot reach", "node1:7400", "node2:7400", " (connection refused)");
     }
   }
 }

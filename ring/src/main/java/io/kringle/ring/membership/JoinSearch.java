@@ -224,7 +224,10 @@ final class JoinSearch {
     }
     all.putAll(reasons);
     List<String> lines = new ArrayList<>(seeds.problems());
-    all.forEach((contactPoint, reason) -> lines.add(label(contactPoint) + ": " + reason));
+    Map<String, String> byReason = new LinkedHashMap<>();
+    all.forEach(
+        (at, reason) -> byReason.merge(reason, label(at), (one, next) -> one + ", " + next));
+    byReason.forEach((reason, labels) -> lines.add(labels + ": " + reason));
     return String.join("; ", lines);
   }
 

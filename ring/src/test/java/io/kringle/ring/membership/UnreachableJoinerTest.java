@@ -17,7 +17,11 @@ class UnreachableJoinerTest extends OneNode {
     assertThat(outcomes)
         .singleElement()
         .asString()
-        .contains("REFUSED", "cannot connect back to this node", witness.endpoint() + ": " + WHY);
+        .contains(
+            "REFUSED",
+            "cannot connect back to this node",
+            witness.endpoint().toString(),
+            ": " + WHY);
     assertThat(world.timers()).isZero();
   }
 
@@ -39,6 +43,7 @@ class UnreachableJoinerTest extends OneNode {
     assertThat(world.take(second, JoinRequest.class)).hasSize(1);
     ring.dialBackFailed(second.endpoint(), true, WHY);
     assertGivenUp(first);
+    assertThat(outcomes).asString().contains(second.endpoint().toString()).containsOnlyOnce(WHY);
   }
 
   @Test

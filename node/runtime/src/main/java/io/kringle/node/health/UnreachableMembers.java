@@ -7,7 +7,9 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -56,11 +58,17 @@ public final class UnreachableMembers implements RingListener {
 
   /** Appends the addresses and reasons to a failure of a kind that a missing member can cause. */
   public Failure explain(Failure failure) {
+    Map<String, String> byReason = new LinkedHashMap<>();
+    for (Attempt each : attempts.values()) {
+      if (world.now() - each.at() < LIFETIME_NANOS
+          && !failure.message().contains(each.member() + ": ")) {
+        byReason.merge(
+            each.reason(), each.member().endpoint().toString(), (one, next) -> one + " or " + next);
+      }
+    }
     String members =
-        attempts.values().stream()
-            .filter(each -> world.now() - each.at() < LIFETIME_NANOS)
-            .filter(each -> !failure.message().contains(each.member() + ": "))
-            .map(each -> each.member().endpoint() + " (" + each.reason() + ")")
+        byReason.entrySet().stream()
+            .map(each -> each.getValue() + " (" + each.getKey() + ")")
             .collect(Collectors.joining(", "));
     return members.isEmpty() || !EXPLAINED.contains(failure.kind())
         ? failure
