@@ -115,10 +115,13 @@ public final class Children {
    */
   void dropDenied(String topic) {
     for (Peer child : peers()) {
+      if (!child.isClient()) {
+        continue;
+      }
       Grant grant = context.world().links().grant(child);
       Optional<String> denial =
           grant.topicDenial(grant.has(Role.WORK) ? Role.WORK : Role.READ, topic);
-      if (child.isClient() && denial.isPresent() && !grant.equals(Grant.NOTHING)) {
+      if (denial.isPresent() && !grant.equals(Grant.NOTHING)) {
         children.remove(child.id());
         context.world().send(child, new TreeMessage.JoinDenied(topic, denial.get()));
       }
