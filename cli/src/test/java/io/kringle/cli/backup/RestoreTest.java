@@ -20,9 +20,15 @@ import io.kringle.StoreEntry;
 import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
 import io.kringle.WriteCondition;
+import io.kringle.auth.Authenticator.Verdict;
+import io.kringle.auth.ClientAuthenticator;
+import io.kringle.auth.TokenService;
+import io.kringle.auth.Tokens;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
@@ -37,10 +43,13 @@ import io.kringle.testkit.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -117,6 +126,39 @@ final class RestoreTest {
     new SimulatedEndpoint(third).restore(backup(restored));
     assertThat(third.node(0).store().put("never", "v").await().version())
         .isGreaterThan(after.put("typed", "again").await().version());
+  }
+
+  @Test
+  void accessTokensReturnAsTheyWereAtTheBackupAndCanBeRevoked() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    Tokens before = new Tokens(original.node(0).store());
+    Grant shop =
+        new Grant(
+            "", "shop", Set.of(Role.READ), List.of("shop/"), List.of("news"), Optional.empty());
+    Tokens.Created early = original.get(before.issue(shop, Instant.EPOCH), MINUTE);
+    Tokens.Created late = original.get(before.issue(shop, Instant.EPOCH), MINUTE);
+    Grant issued = late.issued().grant();
+    original.get(before.revoke(early.issued().grant().id()), MINUTE);
+    byte[] file = backup(original);
+    original.get(before.revoke(issued.id()), MINUTE);
+    SimulatedRing<Kringle> restored = ring(2);
+    assertThat(connect(restored, late)).isInstanceOf(Verdict.Rejected.class);
+
+    new SimulatedEndpoint(restored).restore(file);
+
+    assertThat(connect(restored, early)).isInstanceOf(Verdict.Rejected.class);
+    assertThat(connect(restored, late)).isEqualTo(new Verdict.Accepted(issued));
+    restored.get(new Tokens(restored.node(0).store()).revoke(issued.id()), MINUTE);
+    assertThat(connect(restored, late)).isInstanceOf(Verdict.Rejected.class);
+  }
+
+  /** Authenticates a token as a member does when a client connects. */
+  private static Verdict connect(SimulatedRing<Kringle> ring, Tokens.Created token) {
+    TokenService member = ring.node(1).feature(TokenService.class);
+    return ring.get(
+        new ClientAuthenticator(member::verify, () -> 0)
+            .authenticateToken(token.text(), InetAddress.getLoopbackAddress()),
+        MINUTE);
   }
 
   @Test
