@@ -17,6 +17,8 @@
 
   <properties>
     <publish.skip>true</publish.skip>
+    <!-- Many tests wait for processes and timeouts. -->
+    <test.forks>3</test.forks>
     <!-- The commit that the command line reports as its version; the kringle script sets it. -->
     <build.commit>-</build.commit>
   </properties>

@@ -61,8 +61,7 @@ public final class Main {
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     try {
-      String[] decoded = Utf8Arguments.utf8(arguments);
-      int exit = line(out, err, Commands.neededBy(decoded)).execute(decoded);
+      int exit = execute(out, err, Utf8Arguments.utf8(arguments));
       out.flush();
       System.out.flush();
       return exit;
@@ -72,6 +71,11 @@ public final class Main {
       err.println("kringle: out of memory: " + e.getMessage());
       return Exit.FAILED;
     }
+  }
+
+  /** Runs a command, and returns its exit code. */
+  static int execute(PrintWriter out, PrintWriter err, String... arguments) {
+    return line(out, err, Commands.neededBy(arguments)).execute(arguments);
   }
 
   private static void die(Throwable failure) {
@@ -94,7 +98,7 @@ public final class Main {
     return line(out, err, Commands.ALL);
   }
 
-  private static CommandLine line(PrintWriter out, PrintWriter err, List<Object> commands) {
+  static CommandLine line(PrintWriter out, PrintWriter err, List<Object> commands) {
     CommandLine kringle = new CommandLine(new Main());
     commands.forEach(kringle::addSubcommand);
     if (commands.contains(SimCommand.class)) {
@@ -108,7 +112,7 @@ public final class Main {
         .setExpandAtFiles(false)
         .setOut(out)
         .setErr(err)
-        .setExecutionStrategy(Main::execute)
+        .setExecutionStrategy(Main::executeParsed)
         .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line.getErr()))
         .setParameterExceptionHandler(
             (error, args) ->
@@ -131,7 +135,7 @@ public final class Main {
   }
 
   /** Runs the command. A failure to write the help is reported like that of any other output. */
-  private static int execute(ParseResult parsed) {
+  private static int executeParsed(ParseResult parsed) {
     try {
       return new CommandLine.RunLast().execute(parsed);
     } catch (StandardOutput.Lost lost) {

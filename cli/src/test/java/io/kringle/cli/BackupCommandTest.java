@@ -48,7 +48,7 @@ final class BackupCommandTest {
     System.setOut(new PrintStream(printed, true, UTF_8));
     try {
       PrintWriter errors = new PrintWriter(err, true);
-      int actual = Main.line(errors, errors).execute(all.toArray(String[]::new));
+      int actual = Main.execute(errors, errors, all.toArray(String[]::new));
       assertThat(actual).as(err.toString()).isEqualTo(exit);
     } finally {
       System.setOut(original);

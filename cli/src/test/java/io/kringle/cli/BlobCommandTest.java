@@ -72,7 +72,7 @@ final class BlobCommandTest {
     System.setErr(new PrintStream(err, true, UTF_8));
     try {
       PrintWriter errors = new PrintWriter(err, true, UTF_8);
-      int actual = Main.line(errors, errors).execute(all.toArray(String[]::new));
+      int actual = Main.execute(errors, errors, all.toArray(String[]::new));
       assertThat(actual).as(err.toString(UTF_8)).isEqualTo(exit);
     } finally {
       System.setIn(originalIn);

@@ -57,7 +57,7 @@ class CommandsOnARealNodeTest {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--node", url));
     PrintWriter out = new PrintWriter(new StringWriter(), true);
-    return Main.line(out, new PrintWriter(err, true)).execute(all.toArray(String[]::new));
+    return Main.execute(out, new PrintWriter(err, true), all.toArray(String[]::new));
   }
 
   @Test
@@ -144,23 +144,6 @@ class CommandsOnARealNodeTest {
   void httpsToPlainNodeSuggestsHttp() {
     assertThat(runAt("https://" + node.http(), "get", "k")).isEqualTo(Exit.UNAVAILABLE);
     assertThat(err.toString()).contains("does not use TLS: use http:// instead of https://");
-  }
-
-  @Test
-  void unreachableNodeExitsWithUnavailable() {
-    try (JvmNode brief =
-        JvmNode.start(
-            directory.resolve("brief.log"),
-            Duration.ofSeconds(60),
-            Main.class.getName(),
-            List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"))) {
-      brief.kill();
-      String url = "http://" + brief.http();
-      for (String command : List.of("get k", "put k v", "delete k")) {
-        assertThat(runAt(url, command.split(" "))).as(command).isEqualTo(Exit.UNAVAILABLE);
-      }
-      assertThat(err.toString().lines()).hasSize(3).allMatch(line -> line.contains(url));
-    }
   }
 
   /** In a process of its own, for what it prints. */

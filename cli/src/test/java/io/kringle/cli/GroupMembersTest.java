@@ -55,7 +55,7 @@ class GroupMembersTest {
     try {
       PrintWriter writer = new PrintWriter(err, true);
       String whole = line + " --key " + directory.resolve("ring.key");
-      assertThat(Main.line(writer, writer).execute(whole.split(" "))).as("%s", err).isEqualTo(exit);
+      assertThat(Main.execute(writer, writer, whole.split(" "))).as("%s", err).isEqualTo(exit);
       return printed.toString(UTF_8);
     } finally {
       System.setOut(original);

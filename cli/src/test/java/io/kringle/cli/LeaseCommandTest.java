@@ -35,7 +35,7 @@ class LeaseCommandTest {
 
   private int run(String line) {
     String[] words = line.replaceFirst("( -- |$)", " --node " + endpoint() + "$1").split(" ", -1);
-    return Main.line(new PrintWriter(err, true), new PrintWriter(err, true)).execute(words);
+    return Main.execute(new PrintWriter(err, true), new PrintWriter(err, true), words);
   }
 
   private static String endpoint() {

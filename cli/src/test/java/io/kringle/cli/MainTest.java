@@ -28,7 +28,7 @@ class MainTest {
   }
 
   private int run(String... arguments) {
-    return line().execute(arguments);
+    return Main.execute(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
   }
 
   @Test

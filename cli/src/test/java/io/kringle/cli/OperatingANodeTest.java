@@ -55,7 +55,7 @@ class OperatingANodeTest {
     System.setOut(new PrintStream(printed, true, UTF_8));
     try {
       PrintWriter writer = new PrintWriter(err, true);
-      int exit = Main.line(writer, writer).execute(line.split(" ", -1));
+      int exit = Main.execute(writer, writer, line.split(" ", -1));
       return new Outcome(exit, printed.toString(UTF_8).strip(), err.toString());
     } finally {
       System.setOut(original);

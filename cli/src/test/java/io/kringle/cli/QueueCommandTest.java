@@ -51,8 +51,8 @@ class QueueCommandTest {
   private int run(String... arguments) {
     List<String> all = new ArrayList<>(Arrays.asList(arguments));
     all.addAll(List.of("--node", "http://" + node.httpEndpoint().orElseThrow()));
-    return Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-        .execute(all.toArray(String[]::new));
+    return Main.execute(
+        new PrintWriter(err, true), new PrintWriter(err, true), all.toArray(String[]::new));
   }
 
   /** What a command that succeeds prints. */

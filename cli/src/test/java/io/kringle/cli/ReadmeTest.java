@@ -2,9 +2,9 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Kringle;
 import io.kringle.cli.support.Exit;
 import io.kringle.testing.SimulatedRing;
-import io.kringle.testkit.JvmNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,7 +13,6 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,12 +47,8 @@ class ReadmeTest {
 
   @TempDir Path directory;
 
-  private JvmNode freshNode() {
-    return JvmNode.start(
-        directory.resolve("node.log"),
-        Duration.ofSeconds(60),
-        Main.class.getName(),
-        List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
+  private static Kringle freshNode() {
+    return Kringle.builder().http("127.0.0.1:0").startAndWait();
   }
 
   private static Path root() {
@@ -103,14 +98,14 @@ class ReadmeTest {
   void documentedHttpRequestsGetDocumentedResponses() throws IOException, InterruptedException {
     List<String> requests = code("HTTP").stream().filter(line -> line.startsWith("curl ")).toList();
     assertThat(requests).hasSizeGreaterThan(10);
-    try (JvmNode node = freshNode()) {
+    try (Kringle node = freshNode()) {
       for (String request : requests) {
         assertAnswered(request, node);
       }
     }
   }
 
-  private void assertAnswered(String request, JvmNode node)
+  private void assertAnswered(String request, Kringle node)
       throws IOException, InterruptedException {
     Matcher expected = EXPECTED.matcher(request);
     assertThat(expected.find()).as(request).isTrue();
@@ -123,9 +118,9 @@ class ReadmeTest {
     }
   }
 
-  private String bash(String line, JvmNode node) throws IOException, InterruptedException {
+  private String bash(String line, Kringle node) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder("bash", "-c", line);
-    builder.environment().put("NODE", "http://" + node.http());
+    builder.environment().put("NODE", "http://" + node.httpEndpoint().orElseThrow());
     Process process = builder.redirectError(directory.resolve("curl.err").toFile()).start();
     try {
       String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -140,7 +135,7 @@ class ReadmeTest {
   void documentedCommandsSucceed() throws IOException {
     List<String> commands = kringle("The command line");
     assertThat(commands).hasSizeGreaterThan(5);
-    try (JvmNode node = freshNode()) {
+    try (Kringle node = freshNode()) {
       for (String command : commands) {
         String[] words = words(command);
         if (words[0].equals("node")) {
@@ -152,13 +147,13 @@ class ReadmeTest {
     }
   }
 
-  private static void assertDone(String command, String[] words, JvmNode node) {
+  private static void assertDone(String command, String[] words, Kringle node) {
     List<String> all = new ArrayList<>(Arrays.asList(words));
-    all.addAll(List.of("--node", "http://" + node.http()));
+    all.addAll(List.of("--node", "http://" + node.httpEndpoint().orElseThrow()));
     StringWriter err = new StringWriter();
     int exit =
-        Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-            .execute(all.toArray(String[]::new));
+        Main.execute(
+            new PrintWriter(err, true), new PrintWriter(err, true), all.toArray(String[]::new));
     assertThat(exit).as(command + ": " + err).isEqualTo(Exit.DONE);
   }
 
@@ -203,7 +198,7 @@ class ReadmeTest {
   /** The command that these words name. */
   private static String parsed(String... words) {
     PrintWriter ignored = new PrintWriter(new StringWriter());
-    CommandLine line = Main.line(ignored, ignored);
+    CommandLine line = Main.line(ignored, ignored, Commands.neededBy(words));
     return line.parseArgs(words).subcommand().commandSpec().name();
   }
 

@@ -61,7 +61,7 @@ class RebalanceTest {
     try {
       PrintWriter writer = new PrintWriter(err, true);
       String whole = line + " --node " + node.httpEndpoint().orElseThrow();
-      assertThat(Main.line(writer, writer).execute(whole.split(" "))).as("%s", err).isZero();
+      assertThat(Main.execute(writer, writer, whole.split(" "))).as("%s", err).isZero();
       return printed.toString(UTF_8);
     } finally {
       System.setOut(original);
@@ -90,7 +90,7 @@ class RebalanceTest {
       StringWriter err = new StringWriter();
       String early = "rebalance --apply --timeout 2s --node " + mover.httpEndpoint().orElseThrow();
       PrintWriter writer = new PrintWriter(err, true);
-      assertThat(Main.line(writer, writer).execute(early.split(" "))).isOne();
+      assertThat(Main.execute(writer, writer, early.split(" "))).isOne();
       assertThat(err.toString()).contains("within 2s", "is stopped").doesNotContain("--force");
 
       CompletableFuture<String> applied =

@@ -47,7 +47,7 @@ class RingKeyCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String... arguments) {
-    return Main.line(new PrintWriter(err, true), new PrintWriter(err, true)).execute(arguments);
+    return Main.execute(new PrintWriter(err, true), new PrintWriter(err, true), arguments);
   }
 
   private String output(String... arguments) {

@@ -23,8 +23,7 @@ class SagaCommandTest {
     try {
       String line = "saga " + arguments + " --node http://" + node.httpEndpoint().orElseThrow();
       int actual =
-          Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-              .execute(line.split(" "));
+          Main.execute(new PrintWriter(err, true), new PrintWriter(err, true), line.split(" "));
       assertThat(actual).as("%s", err).isEqualTo(exit);
     } finally {
       System.setOut(before);

@@ -109,12 +109,26 @@ class ServeCommandTest {
 
     StringWriter err = new StringWriter();
     assertThat(
-            Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-                .execute("call", "shout", "any key", "hello", "--node", url()))
+            Main.execute(
+                new PrintWriter(err, true),
+                new PrintWriter(err, true),
+                "call",
+                "shout",
+                "any key",
+                "hello",
+                "--node",
+                url()))
         .isEqualTo(Exit.DONE);
     assertThat(
-            Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-                .execute("call", "none", "any key", "hello", "--node", url()))
+            Main.execute(
+                new PrintWriter(err, true),
+                new PrintWriter(err, true),
+                "call",
+                "none",
+                "any key",
+                "hello",
+                "--node",
+                url()))
         .isEqualTo(Exit.NOT_FOUND);
     assertThat(err.toString()).contains("has no service 'none'").doesNotContain("\tat ");
   }
@@ -150,8 +164,17 @@ class ServeCommandTest {
     assertThat(refusal("stock", CallOptions.timeout("1m"))).contains("is not an error code");
     StringWriter err = new StringWriter();
     assertThat(
-            Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-                .execute("call", "stock", "k", "sold-out", "--timeout", "50s", "--node", url()))
+            Main.execute(
+                new PrintWriter(err, true),
+                new PrintWriter(err, true),
+                "call",
+                "stock",
+                "k",
+                "sold-out",
+                "--timeout",
+                "50s",
+                "--node",
+                url()))
         .isEqualTo(Exit.SERVICE_ERROR);
     assertThat(err.toString()).contains("the service reported the error 'sold-out'");
   }

@@ -17,8 +17,10 @@ final class SimBlobsCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String options) {
-    return Main.line(new PrintWriter(out, true), new PrintWriter(err, true))
-        .execute(("sim blobs " + options).split(" "));
+    return Main.execute(
+        new PrintWriter(out, true),
+        new PrintWriter(err, true),
+        ("sim blobs " + options).split(" "));
   }
 
   @Test

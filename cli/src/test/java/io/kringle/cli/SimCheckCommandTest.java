@@ -26,7 +26,7 @@ class SimCheckCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String... arguments) {
-    return Main.line(new PrintWriter(out, true), new PrintWriter(err, true)).execute(arguments);
+    return Main.execute(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
   }
 
   private String file(String text) throws IOException {
@@ -59,8 +59,12 @@ class SimCheckCommandTest {
                 "store",
                 "--seeds",
                 "1..2",
+                "--nodes",
+                "3",
                 "--seconds",
                 "10",
+                "--faults",
+                "pause",
                 "--history",
                 history.toString()))
         .isEqualTo(Exit.DONE);

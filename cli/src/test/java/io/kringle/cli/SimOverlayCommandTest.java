@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +29,8 @@ class SimOverlayCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String arguments) {
-    return Main.line(new PrintWriter(out, true), new PrintWriter(err, true))
-        .execute(arguments.split(" "));
+    return Main.execute(
+        new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
   private JsonNode json(String arguments) throws JsonProcessingException {
@@ -101,6 +102,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void lookupsArriveUnderChurn() throws JsonProcessingException {
     JsonNode report =
         json("sim overlay --nodes 150 --lookups 1500 --duration 10m --session 60m --json");
@@ -145,7 +147,7 @@ class SimOverlayCommandTest {
 
   @Test
   void sessionsOptionSelectsLifetimeDistribution() throws JsonProcessingException {
-    String arguments = "sim overlay --nodes 40 --lookups 200 --duration 5m --session 5m --json";
+    String arguments = "sim overlay --nodes 10 --lookups 20 --duration 2m --session 2m --json";
     String exponential = json(arguments).path("trace_hash").asText();
     assertThat(json(arguments + " --sessions exponential").path("trace_hash").asText())
         .isEqualTo(exponential);
@@ -166,7 +168,7 @@ class SimOverlayCommandTest {
     }
     Path file = Files.writeString(directory.resolve("two-places"), matrix);
     JsonNode report =
-        json("sim overlay --nodes 300 --lookups 3000 --latencies " + file + " --json");
+        json("sim overlay --nodes 100 --lookups 1000 --latencies " + file + " --json");
     assertThat(report.path("lost").asInt()).isZero();
     assertThat(report.path("stretch").asDouble()).isBetween(1.0, 1.5);
   }

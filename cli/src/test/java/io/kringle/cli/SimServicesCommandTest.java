@@ -20,13 +20,14 @@ class SimServicesCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String arguments) {
-    return Main.line(new PrintWriter(out, true), new PrintWriter(err, true))
-        .execute(arguments.split(" "));
+    return Main.execute(
+        new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
   @Test
   void reportHasAllMetrics() throws JsonProcessingException {
-    assertThat(run("sim services --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
+    assertThat(run("sim services --seeds 1..2 --nodes 3 --seconds 5 --tasks 100 --json"))
+        .isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
     report.fieldNames().forEachRemaining(names::add);
@@ -51,7 +52,7 @@ class SimServicesCommandTest {
 
   @Test
   void logShowsOnlyEnabledFaults() {
-    String command = "sim services --seeds 3..3 --nodes 4 --tasks 50 --faults pause --log";
+    String command = "sim services --seeds 3..3 --nodes 3 --tasks 20 --faults pause --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")

@@ -20,8 +20,8 @@ class SimStoreCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String arguments) {
-    return Main.line(new PrintWriter(out, true), new PrintWriter(err, true))
-        .execute(arguments.split(" "));
+    return Main.execute(
+        new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
   @Test

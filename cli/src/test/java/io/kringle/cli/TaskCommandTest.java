@@ -67,8 +67,8 @@ class TaskCommandTest {
   private int run(String... arguments) {
     List<String> all = new ArrayList<>(Arrays.asList(arguments));
     all.addAll(List.of("--node", url()));
-    return Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
-        .execute(all.toArray(String[]::new));
+    return Main.execute(
+        new PrintWriter(err, true), new PrintWriter(err, true), all.toArray(String[]::new));
   }
 
   private static KringleQueue<byte[]> queue(String name) {

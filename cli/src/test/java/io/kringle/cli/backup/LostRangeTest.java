@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -235,6 +236,7 @@ final class LostRangeTest {
   }
 
   @Test
+  @Tag("long")
   void everyFeatureWorksInTheRangeAndLeasesWaitForTheRecoveryDelay() {
     start(2);
     List<String> names = KEYS.subList(0, 12).stream().map(key -> key.replace('/', '-')).toList();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Merges backups whose records have expired or were deleted into a ring in use. */
@@ -41,6 +42,7 @@ final class MergeExpiryTest {
 
   /** A leader tracks fewer deadlines than this, so some expired values are still stored. */
   @Test
+  @Tag("long")
   void backupOmitsExpiredRecords() throws IOException {
     write(70_000, Optional.of(TTL));
     ring.run(TTL.plusSeconds(5));
