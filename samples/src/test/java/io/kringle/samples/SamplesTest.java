@@ -2,22 +2,26 @@ package io.kringle.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs each sample as a separate process. */
+/** Runs each sample. Most run in this JVM, which is several times faster than a process. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("long")
 class SamplesTest {
@@ -26,6 +30,30 @@ class SamplesTest {
   @AfterEach
   void endAll() {
     running.forEach(Process::destroyForcibly);
+  }
+
+  private interface Sample {
+    void main(String[] arguments) throws Exception;
+  }
+
+  /** Returns what a sample prints, once it has left no thread that would keep a JVM running. */
+  private static List<String> linesOf(Sample sample, String... arguments) throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    PrintStream original = System.out;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      sample.main(arguments);
+    } finally {
+      System.setOut(original);
+    }
+    Await.await()
+        .pollInSameThread()
+        .untilAsserted(
+            () ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .allMatch(thread -> thread.isDaemon() || before.contains(thread)));
+    return printed.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
   private Process run(Class<?> sample, String... arguments) throws IOException {
@@ -59,104 +87,90 @@ class SamplesTest {
   }
 
   @Test
-  void mapsAndCountersSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(MapsAndCounters.class);
+  void mapsAndCountersSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(MapsAndCounters::main);
 
-    assertThat(output(process).lines())
-        .containsExactly("Cart[item=kringle, quantity=3]", "true", "true", "1");
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("Cart[item=kringle, quantity=3]", "true", "true", "1");
   }
 
   @Test
-  void prefixScansSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(PrefixScans.class);
+  void prefixScansSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(PrefixScans::main);
 
-    assertThat(output(process).lines())
+    assertThat(lines)
         .containsExactly(
             "[user/42/2026-01, user/42/2026-03] [user/42/2026-07] of 4", "4 deleted, 4 left");
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test
-  void wordServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(WordService.class, "yeast", "rye");
+  void wordServiceSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(WordService::main, "yeast", "rye");
 
-    List<String> lines = output(process).lines().toList();
     assertThat(lines).hasSize(2);
     assertThat(lines.get(0)).matches("YEAST from [0-9a-f]{8}");
     assertThat(lines.get(1)).matches("RYE from [0-9a-f]{8}");
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test
-  void ticketServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(TicketService.class, "bakery");
+  void ticketServiceSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(TicketService::main, "bakery");
 
-    assertThat(output(process).lines()).containsExactly("1", "2", "3");
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("1", "2", "3");
   }
 
   @Test
-  void highScoresSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(HighScores.class);
-    assertThat(output(process).lines().toList())
-        .startsWith("high score: 900", "arcade-2 [gpu, team=b] UP");
-    assertThat(process.waitFor()).isZero();
+  void highScoresSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(HighScores::main);
+    assertThat(lines).startsWith("high score: 900", "arcade-2 [gpu, team=b] UP");
   }
 
   @Test
-  void bakeryServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(BakeryService.class);
+  void bakeryServiceSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(BakeryService::main);
 
-    assertThat(output(process).lines()).containsExactly("Receipt[table=table 4, price=12]");
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("Receipt[table=table 4, price=12]");
   }
 
   @Test
-  void paymentServiceSampleChargesOnce() throws IOException, InterruptedException {
-    Process process = run(PaymentService.class);
+  void paymentServiceSampleChargesOnce() throws Exception {
+    List<String> lines = linesOf(PaymentService::main);
 
     String receipt = "Receipt[customer=ann, price=12]";
-    assertThat(output(process).lines()).containsExactly("charging ann", receipt, receipt);
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("charging ann", receipt, receipt);
   }
 
   @Test
-  void thumbnailServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(ThumbnailService.class);
+  void thumbnailServiceSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(ThumbnailService::main);
 
-    assertThat(output(process).lines()).containsExactly("Image[name=lake, width=400]");
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("Image[name=lake, width=400]");
   }
 
   @Test
-  void mailQueueSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(MailQueue.class);
+  void mailQueueSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(MailQueue::main);
 
-    assertThat(output(process).lines()).containsExactly("to ann");
-    assertThat(process.waitFor()).isZero();
+    assertThat(lines).containsExactly("to ann");
   }
 
   @Test
-  void orderServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(OrderService.class);
+  void orderServiceSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(OrderService::main);
 
-    assertThat(output(process).lines())
+    assertThat(lines)
         .containsExactly("shipped order 1", "out-of-stock: Shortage[item=kringle, available=1]");
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test
-  void tripBookingSamplePrintsExpectedOutput() throws IOException, InterruptedException {
-    Process process = run(TripBooking.class);
+  void tripBookingSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(TripBooking::main);
 
-    assertThat(output(process).lines())
+    assertThat(lines)
         .containsExactly(
             "Your ticket: ann@Oslo",
             "COMPLETED",
             "COMPENSATED: step 'hotel' failed: Rome is sold out",
             "flights: [ann@Oslo]");
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test

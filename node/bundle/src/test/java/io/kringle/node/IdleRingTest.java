@@ -25,6 +25,7 @@ import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.Simulation;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** What a ring costs that nobody asks for anything, with all layers and with the lower two. */
 @Tag("long")
 final class IdleRingTest {
-  private static final int NODES = 100;
+  private static final int NODES = TestSize.of(40, 100);
   private static final Duration SETTLING = Duration.ofMinutes(4);
   private static final Duration IDLE = Duration.ofMinutes(2);
   private static final int RECORDS = 1_000;
@@ -216,7 +217,7 @@ final class IdleRingTest {
     assertThat(sum(used) - sum(ofTrees)).as(used.toString()).isLessThan(sum(overlay) * 1.2);
   }
 
-  /** Prints the figures of docs/internals/overlay.md. */
+  /** Prints the figures of docs/internals/overlay.md, given {@code -Dkringle.test.large=true}. */
   public static void main(String[] arguments) {
     Duration minutes = Duration.ofMinutes(10);
     print("ring and routing", overlay(minutes, minutes));

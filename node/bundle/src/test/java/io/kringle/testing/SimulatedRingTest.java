@@ -291,7 +291,9 @@ final class SimulatedRingTest {
       ring.restart(1);
       ring.get(ring.joined(1), LATER);
       List<String> early = ring.log(1);
-      ring.run(Duration.ofHours(6));
+      while (ring.log(1).size() <= 2_000 && ring.now().toHours() < 6) {
+        ring.run(Duration.ofMinutes(10));
+      }
 
       assertThat(early.get(0)).endsWith("** node1:7400  starts");
       assertThat(early)
