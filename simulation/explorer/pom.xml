@@ -17,8 +17,8 @@
   <description>The harness of kringle sim: seeded workloads, fault injection and large-ring measurements.</description>
 
   <properties>
-    <!-- Its simulations run for minutes, in which the optimizing compiler pays for itself. -->
-    <test.jvm.compiler/>
+    <!-- One JVM runs two classes at a time (junit-platform.properties), so the code is compiled only once. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -31,4 +31,14 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <!-- The long simulations run for minutes, in which the optimizing compiler pays for itself. -->
+        <test.jvm.compiler/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

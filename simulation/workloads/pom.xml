@@ -17,8 +17,8 @@
   <description>The simulated workloads of the features, and their checkers.</description>
 
   <properties>
-    <!-- Its simulations run for minutes, in which the optimizing compiler pays for itself. -->
-    <test.jvm.compiler/>
+    <!-- One JVM runs two classes at a time (junit-platform.properties), so the code is compiled only once. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -59,4 +59,14 @@
       <artifactId>kringle-blobs</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <!-- The long simulations run for minutes, in which the optimizing compiler pays for itself. -->
+        <test.jvm.compiler/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -33,7 +33,7 @@ class SamplesTest {
   }
 
   private interface Sample {
-    void main(String[] arguments) throws Exception;
+    void run(String[] arguments) throws Exception;
   }
 
   /** Returns what a sample prints, once it has left no thread that would keep a JVM running. */
@@ -43,7 +43,7 @@ class SamplesTest {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
     try {
-      sample.main(arguments);
+      sample.run(arguments);
     } finally {
       System.setOut(original);
     }

@@ -29,8 +29,8 @@ public final class RandomFaults<N extends NodeUnderTest> {
   private final SeededRandom random;
   private final List<Fault> kinds = new ArrayList<>();
   private final LinkFaults links;
-  private final Duration mean;
   private final Set<FaultKind> allowed;
+  private Duration mean;
   private long end;
 
   /** Creates an injector for the allowed kinds of faults. */
@@ -45,6 +45,11 @@ public final class RandomFaults<N extends NodeUnderTest> {
     this.allowed = Set.copyOf(allowed);
     add(nodes.kinds());
     add(links.kinds());
+  }
+
+  /** Replaces the mean interval that was drawn. */
+  public void setMeanInterval(Duration interval) {
+    mean = interval;
   }
 
   /** Adds faults that are specific to the layers under test. Ignores kinds that are not allowed. */

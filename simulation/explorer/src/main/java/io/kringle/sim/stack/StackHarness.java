@@ -6,6 +6,7 @@ import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.RandomFaults;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,6 +95,10 @@ public final class StackHarness {
   /** Injects the configured faults, and then starts a {@link SimulatedOperator}. */
   public void injectFaults() {
     RandomFaults<StackNode> all = new RandomFaults<>(context, ring, config.faults());
+    int interval = config.get(WorkloadOption.FAULT_INTERVAL);
+    if (interval != WorkloadOption.RANDOM) {
+      all.setMeanInterval(Duration.ofSeconds(interval));
+    }
     DiskFaults disks = new DiskFaults(context, ring);
     all.add(disks.kinds());
     all.add(new DiskRollbackFaults(context, ring, stack).kinds());

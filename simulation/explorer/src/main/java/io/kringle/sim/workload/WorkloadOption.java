@@ -35,6 +35,11 @@ public record WorkloadOption(
       new WorkloadOption(
           "--seconds", "The duration of the faults in virtual seconds", 1, 3_600, 40);
 
+  /** The mean time between two faults. Tests shorten it to provoke rare bugs. */
+  public static final WorkloadOption FAULT_INTERVAL =
+      new WorkloadOption(
+          "--fault-interval", "The mean time between faults in virtual seconds", 1, 3_600, RANDOM);
+
   /** Creates an option whose value is a plain integer. */
   public WorkloadOption(String name, String description, int min, int max, int defaultValue) {
     this(name, description, min, max, defaultValue, OptionUnit.COUNT);

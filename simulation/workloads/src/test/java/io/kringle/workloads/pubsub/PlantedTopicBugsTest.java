@@ -81,6 +81,7 @@ class PlantedTopicBugsTest {
       seed++;
       harm = harmDone(seed, bug);
     }
+    System.out.println(bug + " is found by seed " + seed);
     assertThat(harm).as("seed %d with it", seed).isPositive();
     RunResult without = run(seed, WorldFilter.NONE);
     assertThat(without.violation()).as("seed %d without it", seed).isEmpty();

@@ -1,6 +1,7 @@
 package io.kringle.workloads.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
@@ -22,10 +23,12 @@ import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Topics under random faults, one seed each. */
 class TopicsRunTest {
@@ -41,6 +44,16 @@ class TopicsRunTest {
 
   private static RunResult run(RunConfig config) {
     return new TopicsRun(config).run();
+  }
+
+  /** A small ring with as many faults as a usual run has. */
+  private static RunResult briefRun(long seed) {
+    RunConfig config =
+        RunConfig.of(seed, ALL)
+            .with(WorkloadOption.NODES, 4)
+            .with(WorkloadOption.SECONDS, 10)
+            .with(WorkloadOption.FAULT_INTERVAL, 3);
+    return run(config);
   }
 
   @Test
@@ -91,38 +104,58 @@ class TopicsRunTest {
     assertThat(deliveries).hasValueGreaterThan(10);
   }
 
-  /** What each of them has found was mended; without what mended it, it fails. */
+  /** Seeds that once found a bug. Most are other runs by now, so only large tests run them all. */
   @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
-  @CsvSource({
-    "79, an audit waited for minutes for an answer that was lost",
-    "90, a group began anew when a dispatcher that was none any more had buried its place",
-    "1697, a disk rotted under a newcomer that was the last to stay",
-    "2715, a leader went on applying over what its disk had not taken",
-    "4330, a leader went on applying over what its disk had not taken",
-  })
+  @MethodSource("regressionSeeds")
   void regressionSeedsPass(long seed, String bug) {
     assertThat(run(seed).violation()).as(bug).isEmpty();
+  }
+
+  static Stream<Arguments> regressionSeeds() {
+    return Stream.of(
+            arguments(79, "an audit waited for minutes for an answer that was lost"),
+            arguments(
+                90,
+                "a group began anew when a dispatcher that was none any more had buried its place"),
+            arguments(1697, "a disk rotted under a newcomer that was the last to stay"),
+            arguments(2715, "a leader went on applying over what its disk had not taken"),
+            arguments(4330, "a leader went on applying over what its disk had not taken"))
+        .limit(TestSize.of(1, Integer.MAX_VALUE));
   }
 
   /** The same, found with all kinds of faults. */
   @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
-  @CsvSource({
-    "496, a node refused a message and then published a copy of the same request",
-    "1741, a learner waited for an answer about its disk from voters that had left for good",
-    "2294, two late members next to an arc kept each other from believing its leader",
-    "1008054, the rollback of a merge was lost and the arc took no write again",
-    "4000083, a root missed what another node appended between a split and the hand-over",
-    "4000181, a message that each member had once left unacknowledged reached no handler again",
-    "5005086, a new leader offered its arc for ever as it was before a split that the receiver"
-        + " knew",
-    "12008051, a node that was paused for half a minute heard a flood again",
-  })
+  @MethodSource("regressionSeedsUnderAllFaults")
   void regressionSeedsPassUnderAllFaults(long seed, String bug) {
     assertThat(run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).violation())
         .as(bug)
         .isEmpty();
+  }
+
+  static Stream<Arguments> regressionSeedsUnderAllFaults() {
+    return Stream.of(
+            arguments(
+                496, "a node refused a message and then published a copy of the same request"),
+            arguments(
+                1741,
+                "a learner waited for an answer about its disk from voters that had left for good"),
+            arguments(
+                2294, "two late members next to an arc kept each other from believing its leader"),
+            arguments(1008054, "the rollback of a merge was lost and the arc took no write again"),
+            arguments(
+                4000083,
+                "a root missed what another node appended between a split and the hand-over"),
+            arguments(
+                4000181,
+                "a message that each member had once left unacknowledged reached no handler again"),
+            arguments(
+                5005086,
+                "a new leader offered its arc for ever as it was before a split that the receiver"
+                    + " knew"),
+            arguments(12008051, "a node that was paused for half a minute heard a flood again"))
+        .limit(TestSize.of(1, Integer.MAX_VALUE));
   }
 
   /** Its broadcast was to reach a node that the others were just about to miss. */
@@ -135,9 +168,9 @@ class TopicsRunTest {
 
   @Test
   void sameSeedReproducesRun() {
-    RunResult one = run(5);
-    RunResult same = run(5);
-    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
+    RunResult one = briefRun(5);
+    RunResult same = briefRun(5);
+    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(briefRun(6).traceHash());
     assertThat(TopicsRun.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }

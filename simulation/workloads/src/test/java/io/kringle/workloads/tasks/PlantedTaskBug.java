@@ -19,8 +19,10 @@ import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -56,6 +58,9 @@ enum PlantedTaskBug {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
       return new ForwardingCollections(collections) {
+        /** The first result of each task. Faults alone rarely delay one until the next attempt. */
+        private final Map<String, TaskMessage.AttemptResult> first = new HashMap<>();
+
         @Override
         protected void pass(
             Receiver handler, Id collection, Message request, Consumer<Message> answer) {
@@ -63,27 +68,21 @@ enum PlantedTaskBug {
               handler,
               collection,
               request instanceof TaskMessage.ReportResults finish
-                  ? ofPresentAttempts(collection, finish)
+                  ? ofPresentAttempts(finish)
                   : request,
               answer);
         }
 
-        private TaskMessage ofPresentAttempts(Id collection, TaskMessage.ReportResults finish) {
+        private TaskMessage ofPresentAttempts(TaskMessage.ReportResults finish) {
           return new TaskMessage.ReportResults(
-              finish.queue(),
-              finish.attempts().stream().map(each -> ofPresentAttempt(collection, each)).toList());
+              finish.queue(), finish.attempts().stream().map(this::ofPresentAttempt).toList());
         }
 
-        private TaskMessage.AttemptResult ofPresentAttempt(
-            Id collection, TaskMessage.AttemptResult told) {
-          long token =
-              item(collection, "c" + told.id())
-                  .map(item -> (TaskItem.Claim) codec.decode(item.array()))
-                  .map(TaskItem.Claim::token)
-                  .orElse(told.token());
+        private TaskMessage.AttemptResult ofPresentAttempt(TaskMessage.AttemptResult present) {
+          TaskMessage.AttemptResult told = first.computeIfAbsent(present.id(), id -> present);
           return new TaskMessage.AttemptResult(
               told.id(),
-              token,
+              present.token(),
               told.reason(),
               told.result(),
               told.isReturned(),
@@ -288,17 +287,25 @@ enum PlantedTaskBug {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
       return new ForwardingCollections(collections) {
+        private final Set<String> missing = new HashSet<>();
+
         @Override
         public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
-          boolean isOfSchedule = holds(codec, change, TaskItem.ScheduleState.class);
-          List<Item> puts =
-              change.puts().stream()
-                  .filter(
-                      put ->
-                          !isOfSchedule
-                              || !(codec.decode(put.value().array()) instanceof TaskItem.OpenTask))
-                  .toList();
+          for (Item put : change.puts()) {
+            if (codec.decode(put.value().array()) instanceof TaskItem.ScheduleState schedule
+                && !schedule.lastTask().isEmpty()) {
+              missing.add(schedule.lastTask());
+            }
+          }
+          List<Item> puts = change.puts().stream().filter(put -> !isMissing(put)).toList();
           return super.change(collection, new Change(puts, change.removed()), done);
+        }
+
+        /** Includes the outcome: the leader may run the task from its memory. */
+        private boolean isMissing(Item put) {
+          Message item = codec.decode(put.value().array());
+          return (item instanceof TaskItem.OpenTask || item instanceof TaskItem.TaskOutcome)
+              && missing.stream().anyMatch(put.key()::endsWith);
         }
       };
     }

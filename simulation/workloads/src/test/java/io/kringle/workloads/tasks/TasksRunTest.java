@@ -22,10 +22,20 @@ class TasksRunTest {
     return new TasksRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).run();
   }
 
+  /** A small ring with as many faults as a usual run has. */
+  private static RunResult briefRun(long seed) {
+    RunConfig config =
+        RunConfig.of(seed, ALL)
+            .with(WorkloadOption.NODES, 4)
+            .with(WorkloadOption.SECONDS, 10)
+            .with(WorkloadOption.FAULT_INTERVAL, 3);
+    return new TasksRun(config.with(TasksRun.TASKS, 60)).run();
+  }
+
   @Test
   @Tag("long")
   void anAcknowledgedTaskGetsOneOutcome() {
-    int seeds = TestSize.of(6, 14);
+    int seeds = TestSize.of(4, 14);
     SeedRuns report =
         SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
@@ -39,9 +49,9 @@ class TasksRunTest {
   @Test
   @Tag("long")
   void sameSeedReproducesRun() {
-    RunResult one = run(5);
-    RunResult same = run(5);
-    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
+    RunResult one = briefRun(5);
+    RunResult same = briefRun(5);
+    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(briefRun(6).traceHash());
     assertThat(TasksRun.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
@@ -50,7 +60,7 @@ class TasksRunTest {
   @Test
   @Tag("long")
   void withoutFaultsNoAttemptOverlaps() {
-    int seeds = TestSize.of(2, 5);
+    int seeds = TestSize.of(1, 5);
     SeedRuns report =
         SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();

@@ -5,24 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.JvmNode;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Processes that are started at the same instant with one and the same configuration. */
 @Tag("long")
 class StartTogetherTest {
   @TempDir Path directory;
 
+  static IntStream counts() {
+    return IntStream.of(3, 5).limit(TestSize.of(1, 2));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
+  @MethodSource("counts")
   void processesThatExpectEachOtherStartOneRing(int count) throws IOException {
     List<String> addresses = FreeAddresses.of(count);
     try (Processes processes = new Processes(directory)) {
