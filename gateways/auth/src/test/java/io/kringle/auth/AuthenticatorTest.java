@@ -85,6 +85,21 @@ class AuthenticatorTest {
   }
 
   @Test
+  void aGrantIsNoLongerValidOnceItsIdHasOtherPermissions() {
+    Grant stored = issue(Optional.empty()).issued().grant();
+    Grant earlier =
+        new Grant(
+            stored.id(),
+            stored.name(),
+            EnumSet.allOf(Role.class),
+            stored.keys(),
+            stored.topics(),
+            stored.expires());
+
+    assertThat(resultOf(authenticator.isStillValid(earlier))).isFalse();
+  }
+
+  @Test
   void aThrottledAddressCanUseOnlyTokensThatWereAcceptedBefore() {
     String used = issue(Optional.empty()).text();
     String unused = issue(Optional.empty()).text();

@@ -289,6 +289,23 @@ class BulkActionsTest {
   }
 
   @Test
+  void progressRestartsTheTimeUntilAJobIsStalled() {
+    Cluster.Answer<Long> purge = purgeWhoseChangesAreRefused();
+    FakeCollections.Shared collections = fixture.cluster.collections;
+    fixture.cluster.run(Duration.ofSeconds(9));
+    int stored = collections.everything().size();
+
+    collections.refusals = 0;
+    fixture.cluster.run(() -> collections.everything().size() < stored, QueueFixture.LONG);
+    collections.refusals = 1;
+    fixture.cluster.run(Duration.ofSeconds(9));
+
+    assertThat(purge.isThere()).isFalse();
+    collections.refusals = 0;
+    assertThat(fixture.cluster.await(purge)).isEqualTo(1_100);
+  }
+
+  @Test
   void aJobWithoutProgressIsReportedAsStalledAfterTenSeconds() {
     Cluster.Answer<Long> purge = purgeWhoseChangesAreRefused();
 

@@ -44,6 +44,13 @@ final class OperatorTerminalTest {
   }
 
   @Test
+  void aConditionThatNeverHoldsEndsTheRun() {
+    assertThatThrownBy(() -> terminal.await("a miracle", () -> false))
+        .isInstanceOf(OperatorTerminal.Abort.class)
+        .hasMessageEndingWith("in vain for a miracle");
+  }
+
+  @Test
   void aViolationEndsAWait() {
     context.after(Duration.ofSeconds(1), () -> context.fail("a record is lost"));
 
