@@ -155,7 +155,7 @@ public final class HostileBytes {
       record(out, type, wild, depth);
     } else if (type == boolean.class) {
       out.write(random.nextInt(2));
-    } else if (type == int.class) {
+    } else if (type == int.class || type == Integer.class) {
       zigZag(out, (int) number(wild));
     } else if (type == long.class || type == Long.class) {
       zigZag(out, number(wild));
