@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InvariantDocsTest {
   /** Packages of the JDK whose classes a document may name. */
   private static final List<String> JDK_PACKAGES =
-      List.of("java.lang", "java.math", "java.time", "java.util");
+      List.of(
+          "java.io", "java.lang", "java.math", "java.time", "java.util", "java.util.concurrent");
 
   /** Library classes and HTTP headers that a document may name. */
   private static final Set<String> FOREIGN =
@@ -34,14 +35,21 @@ final class InvariantDocsTest {
           "Origin",
           "ApplicationRunner",
           "CacheManager",
-          "CompletableFuture",
+          "CacheErrorHandler",
+          "Flux",
+          "HttpSession",
+          "HttpSessionListener",
           "KeepAliveLockProvider",
           "LockException",
           "LockExtender",
           "LockProvider",
           "LoggingCacheErrorHandler",
           "MeterRegistry",
-          "ObjectMapper");
+          "Mono",
+          "ObjectMapper",
+          "Optimizations",
+          "SessionIdGenerator",
+          "SessionRepository");
 
   private static final Pattern INVARIANT =
       Pattern.compile("^\\| (\\d+) \\| [^|]+ \\| ([^|]+) \\|$");

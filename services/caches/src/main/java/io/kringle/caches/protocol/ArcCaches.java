@@ -38,9 +38,6 @@ final class ArcCaches {
 
   private static final long MAX_SLACK_BYTES = 256 * 1024;
 
-  /** The log needs space for uncommitted values too, and other features need the log. */
-  private static final long MAX_UNCOMMITTED_BYTES = 2 << 20;
-
   final List<Shard> shards;
   private final CacheServer server;
   private final Map<String, Account> accounts = new TreeMap<>();
@@ -113,7 +110,7 @@ final class ArcCaches {
 
   /** Evicts entries until one of this size fits. Returns false if it cannot fit. */
   Result<Boolean> makeRoom(String cache, long maxBytes, long size) {
-    if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES) {
+    if (uncommittedBytes >= server.maxUncommittedBytes()) {
       return Result.failed(ReplicatedService.BUSY);
     }
     measureIfDue();

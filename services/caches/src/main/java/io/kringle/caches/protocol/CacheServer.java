@@ -30,6 +30,9 @@ final class CacheServer {
   /** Bounds the number of series in the metrics. */
   private static final int MAX_LABELS = 100;
 
+  private static final long MAX_UNCOMMITTED_BYTES = 2 << 20;
+  private static final int UNCOMMITTED_DIVISOR = 8;
+
   final ServiceHost host;
   final Capacities capacities;
   long hits;
@@ -87,6 +90,8 @@ final class CacheServer {
       }
     }
     ArcCaches arc = new ArcCaches(this, shards);
+    // Shards differ after a maximum has changed. The smallest counts, until the next write.
+    usages.sort(Comparator.comparingLong(usage -> -usage.item().maxBytes()));
     for (Found<Usage> usage : usages) {
       arc.account(usage.key().substring(CacheLayout.USAGES.length()), Usage.NONE, usage.item());
     }
@@ -96,6 +101,15 @@ final class CacheServer {
       arcs.put(term, arc);
     }
     return arc;
+  }
+
+  /**
+   * Returns the size of uncommitted values from which an arc takes no more. They occupy the log and
+   * the leader's memory, which other features need too.
+   */
+  long maxUncommittedBytes() {
+    long share = host.memory().limitBytes() / UNCOMMITTED_DIVISOR / Math.max(1, arcs.size());
+    return Math.min(MAX_UNCOMMITTED_BYTES, share);
   }
 
   /** Called when a shard begins or ends: in an election, split, merge or suspension. */

@@ -66,6 +66,19 @@ final class EvictionTest extends CacheRing {
   }
 
   @Test
+  void aNewLeaderKeepsToALoweredMaximum() {
+    fill(cache(0, "prices", CacheOptions.DEFAULT.withMaxBytes(500_000)), 0, 15);
+    fill(cache(0, "prices", CacheOptions.DEFAULT.withMaxBytes(200_000)), 15, 35);
+
+    ring.stop(0).await();
+    ring.restart(0);
+    run(20);
+    ring.stop(1).await();
+    fill(cache(2), 35, 200);
+    assertThat(status(2, "prices").bytes()).isLessThanOrEqualTo(200_000);
+  }
+
+  @Test
   void theSmallestBudgetOfTheReplicasCounts() {
     fill(cache(0), 0, 200);
     ring.get(ring.joined(ring.add(Map.of("caches.budget", BUDGET / 4))), LIMIT);
