@@ -21,7 +21,6 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
-import io.kringle.storage.table.Change;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -48,6 +48,7 @@ public sealed interface CacheMessage extends Message {
   /** Reads an entry. If it has the stamp that the sender knows, its bytes are left out. */
   record Get(CacheKey key, long knownStamp) implements CacheMessage, Keyed, LeaderRequest<Lookup> {}
 
+  /** Has the value, unless the key is missing or has expired. */
   record Lookup(Optional<Value> value) implements CacheMessage {}
 
   /**
@@ -75,6 +76,7 @@ public sealed interface CacheMessage extends Message {
     }
   }
 
+  /** Stores a value and ends the lease of its key. */
   record Put(CacheKey key, Bytes value, Retention retention, boolean ifAbsent)
       implements CacheMessage, Keyed, LeaderRequest<Written> {
     public Put {
@@ -91,6 +93,7 @@ public sealed interface CacheMessage extends Message {
     CONFLICT
   }
 
+  /** Responds to a put or a fill. */
   record Written(Outcome outcome) implements CacheMessage {}
 
   /** Removes an entry and ends its lease; or, unless the stamp is 0, removes only that value. */
@@ -123,6 +126,7 @@ public sealed interface CacheMessage extends Message {
     }
   }
 
+  /** Lists the shards of an arc, and the caches in them. */
   record Description(List<Integer> shards, List<Totals> caches) implements CacheMessage {
     public Description {
       shards = Ranges.atMost("shards", CacheKey.SHARDS, shards);
@@ -130,6 +134,7 @@ public sealed interface CacheMessage extends Message {
     }
   }
 
+  /** The size and the counters of one cache in one arc. */
   record Totals(String cache, CacheItem.Usage usage, long hits, long misses, long evictions) {}
 
   /** Asks another member of an arc for its {@link Capacity}. */
