@@ -13,7 +13,6 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.storage.table.Change;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
