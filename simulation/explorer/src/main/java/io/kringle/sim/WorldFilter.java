@@ -5,30 +5,22 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
+import io.kringle.testing.StackFilter;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
  * Intercepts a simulated node's calls to its environment, storage and replicated collections. Tests
- * plant bugs with a filter, to show that a workload finds them.
+ * plant bugs with a filter, to show that a workload finds them. The lifecycle simulation applies
+ * only the methods of {@link StackFilter}.
  */
 @FunctionalInterface
-public interface WorldFilter {
+public interface WorldFilter extends StackFilter {
   /** The filter that changes nothing. */
   WorldFilter NONE = (self, world, node) -> world;
 
   /** Wraps the world of a node. The supplier must not be called before the node is assembled. */
   World around(Peer self, World world, Supplier<Inbound> node);
-
-  /** Wraps the storage of a node. */
-  default ArcStorage around(ArcStorage storage) {
-    return storage;
-  }
-
-  /** Wraps the item collections of a node. */
-  default ItemCollections around(World world, ItemCollections collections) {
-    return collections;
-  }
 
   /** Returns a filter that applies {@code below} to the item collections, and then this filter. */
   default WorldFilter overCollections(BiFunction<World, ItemCollections, ItemCollections> below) {

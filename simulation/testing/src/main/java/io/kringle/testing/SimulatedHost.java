@@ -30,6 +30,7 @@ final class SimulatedHost {
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
   private final Lockstep lockstep;
+  private final StackFilter filter;
   private final Set<Endpoint> addresses = new HashSet<>();
 
   /** Creates a host without nodes. Settings for addresses and HTTP are ignored. */
@@ -38,7 +39,9 @@ final class SimulatedHost {
       Map<String, Object> settings,
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin,
-      Lockstep.Options options) {
+      Lockstep.Options options,
+      StackFilter filter) {
+    this.filter = filter;
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
     this.settings = new LinkedHashMap<>(settings);
@@ -79,7 +82,17 @@ final class SimulatedHost {
       NodeLog log) {
     addresses.add(at);
     return new SimulatedInstance(
-        simulation, lockstep, codec, config, at, directory, seeds, log, payloadTypes, beforeJoin);
+        simulation,
+        lockstep,
+        codec,
+        config,
+        at,
+        directory,
+        seeds,
+        log,
+        payloadTypes,
+        beforeJoin,
+        filter);
   }
 
   /** Returns the seed and the state of the run, for assertion messages. */

@@ -43,6 +43,7 @@ final class SimulatedInstance {
   private final SimulatedDirectory directory;
   private final List<Endpoint> seeds;
   private final Codec codec;
+  private final StackFilter filter;
   private final Endpoint at;
   private final NodeLog log;
   private final HandlerOwner process;
@@ -63,7 +64,9 @@ final class SimulatedInstance {
       List<Endpoint> seeds,
       NodeLog log,
       PayloadTypes payloadTypes,
-      Consumer<Kringle> beforeJoin) {
+      Consumer<Kringle> beforeJoin,
+      StackFilter filter) {
+    this.filter = filter;
     this.simulation = simulation;
     this.lockstep = lockstep;
     this.config = config;
@@ -91,7 +94,9 @@ final class SimulatedInstance {
             bare -> {
               World world = log.watching(bare);
               ArcStorage records =
-                  self.isClient() ? new NoStorage() : directory.records().open(world);
+                  self.isClient()
+                      ? new NoStorage()
+                      : filter.around(directory.records().open(world));
               NodeStack stack =
                   new NodeStack(
                       world,
@@ -99,7 +104,8 @@ final class SimulatedInstance {
                       self,
                       StackConfig.of(config),
                       records,
-                      directory.memory().peers());
+                      directory.memory().peers(),
+                      collections -> filter.around(world, collections));
               assembled.complete(started -> new Parts(started, world, records, stack));
               return log.watching(stack);
             });
@@ -151,6 +157,10 @@ final class SimulatedInstance {
   /** Throws an {@link IllegalStateException} if an invariant of any layer is broken. */
   public void checkInvariants() {
     parts.stack().checkInvariants();
+  }
+
+  ArcStorage records() {
+    return parts.records();
   }
 
   NodeStack stack() {

@@ -5,6 +5,8 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.replication.ArcStatus;
+import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
@@ -414,6 +416,16 @@ public final class SimulatedRing<S> implements AutoCloseable {
    */
   public List<String> log(int node) {
     return member(node).log().lines();
+  }
+
+  /** Returns the storage of a running node, for Kringle's own checks. It must only be read. */
+  public ArcStorage storage(int node) {
+    return up(node).instance().records();
+  }
+
+  /** Returns the arcs that a running node stores, for Kringle's own checks. */
+  public List<ArcStatus> arcs(int node) {
+    return up(node).instance().stack().records().arcs();
   }
 
   public long seed() {

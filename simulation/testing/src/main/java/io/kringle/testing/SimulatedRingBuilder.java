@@ -143,7 +143,7 @@ public final class SimulatedRingBuilder<S> {
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
   public SimulatedRing<S> start() {
-    return start(wire -> new Simulation(seed, wire));
+    return start(wire -> new Simulation(seed, wire), StackFilter.NONE);
   }
 
   /**
@@ -151,13 +151,19 @@ public final class SimulatedRingBuilder<S> {
    * network and the serialization of messages are those of the simulation.
    */
   public SimulatedRing<S> startIn(Simulation simulation) {
-    return start(wire -> simulation);
+    return startIn(simulation, StackFilter.NONE);
   }
 
-  private SimulatedRing<S> start(Function<UnaryOperator<Message>, Simulation> simulator) {
+  /** Like {@link #startIn(Simulation)}, with a filter in every node. */
+  public SimulatedRing<S> startIn(Simulation simulation, StackFilter filter) {
+    return start(wire -> simulation, filter);
+  }
+
+  private SimulatedRing<S> start(
+      Function<UnaryOperator<Message>, Simulation> simulator, StackFilter filter) {
     SimulatedRing<S> ring =
         new SimulatedRing<>(
-            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers),
+            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers, filter),
             service,
             hasSeedName);
     ring.form(nodes);

@@ -6,6 +6,7 @@ import io.kringle.sim.lifecycle.LifecycleRun;
 import io.kringle.sim.workload.Workload;
 import io.kringle.workloads.blobs.BlobsActivity;
 import io.kringle.workloads.blobs.BlobsWorkload;
+import io.kringle.workloads.caches.CachesActivity;
 import io.kringle.workloads.leases.LeasesActivity;
 import io.kringle.workloads.leases.LeasesRun;
 import io.kringle.workloads.pubsub.TopicsActivity;
@@ -25,6 +26,7 @@ public final class Workloads {
   public static final List<Activity.Provider> ACTIVITIES =
       List.of(
           BlobsActivity.PROVIDER,
+          CachesActivity.PROVIDER,
           CallsActivity.PROVIDER,
           LeasesActivity.PROVIDER,
           TopicsActivity.PROVIDER,

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Maps the keys of caches to shards and items, and charges the items against the budget. */
-final class CacheLayout {
+public final class CacheLayout {
 
   /** The collection of each shard. They are evenly spaced, so an arc's share follows its length. */
-  static final List<Id> SHARDS =
+  public static final List<Id> SHARDS =
       IntStream.range(0, CacheKey.SHARDS)
           .mapToObj(shard -> Id.fromWords(((long) shard << 56) | (1L << 55), 0, 0))
           .map(CollectionKind.CACHES::collection)
           .toList();
 
-  static final String ENTRIES = "e/";
-  static final String USAGES = "u/";
+  public static final String ENTRIES = "e/";
+  public static final String USAGES = "u/";
 
   /** The storage key, checksum and heap objects around an item. */
   private static final int OVERHEAD_BYTES = 256;
@@ -35,19 +35,19 @@ final class CacheLayout {
     return ENTRIES + cache + "/";
   }
 
-  static String itemOf(CacheKey key) {
+  public static String itemOf(CacheKey key) {
     return entriesOf(key.cache()) + key.key();
   }
 
-  static String cacheOf(String entryKey) {
+  public static String cacheOf(String entryKey) {
     return entryKey.substring(ENTRIES.length(), entryKey.indexOf('/', ENTRIES.length()));
   }
 
-  static long entryBytes(String entryKey, Bytes value) {
+  public static long entryBytes(String entryKey, Bytes value) {
     return OVERHEAD_BYTES + entryKey.getBytes(UTF_8).length + (long) value.size();
   }
 
-  static long usageBytes(String cache) {
+  public static long usageBytes(String cache) {
     return entryBytes(USAGES + cache, Bytes.EMPTY);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.sim.lifecycle;
 
 import io.kringle.sim.Figure;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -13,6 +14,11 @@ public interface Activity {
 
   /** Adds a feature to the simulation. The figure shows how much its activity has done. */
   record Provider(Figure figure, Function<LifecycleContext, Activity> factory) {}
+
+  /** Returns the settings in which all nodes differ from the defaults. */
+  default Map<String, Object> settings() {
+    return Map.of();
+  }
 
   /** Equips a new process, before its node joins the ring. */
   default void install(Application node) {}

@@ -1,27 +1,32 @@
 package io.kringle.sim.lifecycle;
 
 import io.kringle.Kringle;
-import java.util.function.BooleanSupplier;
+import io.kringle.replication.ArcStatus;
+import io.kringle.replication.ArcStorage;
+import io.kringle.testing.SimulatedRing;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** One process with an embedded member or client, from its start to its end. */
 public final class Application {
-  private final String name;
-  private final boolean isClient;
+  private final SimulatedMachine machine;
   private final Kringle kringle;
   private final Volume volume;
-  private final BooleanSupplier isUp;
+
+  /** The ring does not exist yet when its first process starts. */
+  private final Supplier<SimulatedRing<Kringle>> ring;
+
   private boolean hasEnded;
 
-  Application(String name, boolean isClient, Kringle kringle, Volume volume, BooleanSupplier isUp) {
-    this.name = name;
-    this.isClient = isClient;
+  Application(SimulatedMachine machine, Kringle kringle, Supplier<SimulatedRing<Kringle>> ring) {
+    this.machine = machine;
     this.kringle = kringle;
-    this.volume = volume;
-    this.isUp = isUp;
+    this.ring = ring;
+    volume = machine.volume;
   }
 
   public boolean isClient() {
-    return isClient;
+    return machine.isClient;
   }
 
   public Kringle kringle() {
@@ -35,7 +40,17 @@ public final class Application {
 
   /** Returns whether the process runs. The operations of an ended process never complete. */
   public boolean isRunning() {
-    return !hasEnded && isUp.getAsBoolean();
+    return !hasEnded && ring.get().isUp(machine.number);
+  }
+
+  /** Returns the storage of a running member, which must only be read. */
+  public ArcStorage storage() {
+    return ring.get().storage(machine.number);
+  }
+
+  /** Returns the arcs that a running member stores. */
+  public List<ArcStatus> arcs() {
+    return ring.get().arcs(machine.number);
   }
 
   /** Called before the next process starts on the same machine. */
@@ -45,6 +60,6 @@ public final class Application {
 
   @Override
   public String toString() {
-    return name;
+    return machine.toString();
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ final class Fleet {
       LifecycleContext context,
       boolean hasDisks,
       boolean hasSeedName,
+      Map<String, Object> settings,
       Consumer<Application> install) {
     this.context = context;
     this.hasDisks = hasDisks;
@@ -39,24 +41,21 @@ final class Fleet {
     machines.add(starting);
     SimulatedRingBuilder<Kringle> builder =
         SimulatedRing.builder().nodes(1).inlineHandlers().beforeJoin(this::created);
+    settings.forEach(builder::set);
     if (hasSeedName) {
       builder.withSeedName();
     }
-    ring = (hasDisks ? builder : builder.withoutDataDirectories()).startIn(context.simulation());
+    ring =
+        (hasDisks ? builder : builder.withoutDataDirectories())
+            .startIn(context.simulation(), context.filter());
     context.every(SUPERVISION_INTERVAL, this::supervise);
   }
 
   private void created(Kringle node) {
     SimulatedMachine machine = starting;
-    Application process =
-        new Application(
-            machine.toString(), machine.isClient, node, machine.volume, () -> isUp(machine));
+    Application process = new Application(machine, node, this::ring);
     machine.process = Optional.of(process);
     install.accept(process);
-  }
-
-  private boolean isUp(SimulatedMachine machine) {
-    return ring.isUp(machine.number);
   }
 
   private void supervise() {

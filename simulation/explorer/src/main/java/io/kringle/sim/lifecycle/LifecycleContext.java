@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.sim.RunContext;
+import java.time.Duration;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +15,9 @@ public final class LifecycleContext extends RunContext {
 
   /** The number of members from each time on. */
   private final NavigableMap<Long, Integer> sizes = new TreeMap<>();
+
+  private long faultEndNanos;
+  private boolean isNetworkUnreliable;
 
   LifecycleContext(RunContext run) {
     super(run.simulation(), run.codec(), run.filter());
@@ -35,6 +39,24 @@ public final class LifecycleContext extends RunContext {
    */
   public int fewestMembersSince(long nanos) {
     return sizes.tailMap(sizes.floorKey(nanos)).values().stream().min(Integer::compare).orElse(0);
+  }
+
+  /** Returns when the latest crash, pause, slow disk or cut of a node has ended, or will end. */
+  public long faultEndNanos() {
+    return faultEndNanos;
+  }
+
+  void faultBegins(Duration lasts) {
+    faultEndNanos = now() + lasts.toNanos();
+  }
+
+  /** Returns whether the network loses or reorders messages even without a fault of a node. */
+  public boolean isNetworkUnreliable() {
+    return isNetworkUnreliable;
+  }
+
+  void networkBecomesUnreliable() {
+    isNetworkUnreliable = true;
   }
 
   void resized(int members) {

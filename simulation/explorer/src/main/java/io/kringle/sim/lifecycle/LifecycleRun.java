@@ -9,11 +9,13 @@ import io.kringle.sim.workload.WorkloadOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Runs one seed: installs a ring with default settings, carries out some procedures under traffic
- * and faults, and then audits all data.
+ * Runs one seed: installs a ring, carries out some procedures under traffic and faults, and then
+ * audits all data.
  */
 public final class LifecycleRun {
   static final WorkloadOption NODES =
@@ -49,11 +51,14 @@ public final class LifecycleRun {
     random = context.random();
     List<Activity> activities =
         providers.stream().map(each -> each.factory().apply(context)).toList();
+    Map<String, Object> settings = new TreeMap<>();
+    activities.forEach(activity -> settings.putAll(activity.settings()));
     fleet =
         new Fleet(
             context,
             random.chance(HAS_DISKS),
             hasSeedName(),
+            settings,
             node -> activities.forEach(activity -> activity.install(node)));
     terminal = new OperatorTerminal(context, fleet);
     traffic = new Traffic(context, fleet, terminal, activities);

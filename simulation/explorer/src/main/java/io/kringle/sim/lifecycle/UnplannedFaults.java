@@ -45,6 +45,7 @@ final class UnplannedFaults {
   /** Makes the network unreliable, in half of the runs. Nodes fail only after {@link #allow}. */
   void begin() {
     if (random.chance(0.5)) {
+      context.networkBecomesUnreliable();
       ring.lose(share(FaultKind.LOSS));
       ring.duplicate(share(FaultKind.DUPLICATION));
       ring.reorder(share(FaultKind.REORDERING));
@@ -100,6 +101,7 @@ final class UnplannedFaults {
     Duration lasts = random.between(SHORTEST, LONGEST);
     context.log("fault: %s of %s for %d ms".formatted(kind.word(), victim, lasts.toMillis()));
     context.count(FAULTS);
+    context.faultBegins(lasts);
     isActive = true;
     switch (kind) {
       case CRASH -> fleet.crash(victim, lasts);

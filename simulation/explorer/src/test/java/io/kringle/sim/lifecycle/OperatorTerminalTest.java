@@ -7,6 +7,7 @@ import io.kringle.sim.workload.RunConfig;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class OperatorTerminalTest {
   private final LifecycleContext context =
       new LifecycleContext(RunConfig.of(1, Set.of()).newContext());
-  private final Fleet fleet = new Fleet(context, false, false, node -> {});
+  private final Fleet fleet = new Fleet(context, false, false, Map.of(), node -> {});
   private final OperatorTerminal terminal = new OperatorTerminal(context, fleet);
 
   @BeforeEach
