@@ -78,8 +78,9 @@ public interface KringleCache<T> {
    * Stores a value, and invalidates a load in progress.
    *
    * @return fails with {@code TOO_LARGE}, without an effect, above {@link
-   *     KringleCaches#MAX_VALUE_BYTES}. Fails with {@code NO_SPACE} if evictions cannot make room
-   *     for the value; the key is then invalidated
+   *     KringleCaches#MAX_VALUE_BYTES}, and with {@code OVERLOADED}, also without an effect, while
+   *     the values that wait to be stored fill a sixth of the heap. Fails with {@code NO_SPACE} if
+   *     evictions cannot make room for the value; the key is then invalidated
    */
   KringleFuture<Void> put(String key, T value);
 

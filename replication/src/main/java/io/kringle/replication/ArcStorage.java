@@ -86,6 +86,9 @@ public interface ArcStorage {
     return OptionalLong.empty();
   }
 
+  /** Asks an engine that frees deleted data lazily to do so now, if it has the space for that. */
+  default void reclaim() {}
+
   /**
    * Returns the sequence number of the latest durable change. It grows with every commit, also
    * across restarts, so a lower number than before reveals an old copy or lost writes.

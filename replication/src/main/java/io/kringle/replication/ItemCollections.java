@@ -113,6 +113,12 @@ public interface ItemCollections {
   /** Returns the space that this node's storage has left. */
   StorageSpace space();
 
+  /** Returns the approximate size of all data in this node's storage; 0 if it is unknown. */
+  long storedBytes();
+
+  /** Asks this node's storage to free the space of deleted data, although it is not low yet. */
+  void reclaimSpace();
+
   /** Returns the arcs of which this node stores a replica, or is receiving one. */
   List<Placement> placements();
 

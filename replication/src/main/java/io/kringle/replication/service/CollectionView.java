@@ -54,6 +54,7 @@ public final class CollectionView {
   private long pendingBytes;
 
   private Supplier<Optional<Failure>> admission = Optional::empty;
+  private Runnable onShrink = () -> {};
   private boolean admitsAll;
 
   /** The latest failure that {@link #change} has returned for a lack of space. */
@@ -85,6 +86,11 @@ public final class CollectionView {
   /** Sets the source of {@link #memoryRefusal}. */
   void admitBy(Supplier<Optional<Failure>> refusal) {
     admission = refusal;
+  }
+
+  /** Sets an action that runs after each commit, which lowers {@link #heapBytes}. */
+  void onShrink(Runnable action) {
+    onShrink = action;
   }
 
   /** Returns why the collection's state must not grow now; empty if it may. */
@@ -361,6 +367,7 @@ public final class CollectionView {
                 pendingBytes -= batch.bytes;
                 batch.items.keySet().forEach(key -> settled(key, change));
                 guard.accept(() -> committed(change));
+                onShrink.run();
               }
             });
     if (refusal.isEmpty()) {

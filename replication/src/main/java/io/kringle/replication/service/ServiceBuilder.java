@@ -94,6 +94,25 @@ public final class ServiceBuilder<S extends ServiceState> {
     return sync(type, Mode.QUERY, handler);
   }
 
+  /**
+   * Adds a query that reads only {@linkplain ServiceContext#stored committed items}, so that its
+   * response need not wait for the changes in flight.
+   */
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> committedQuery(
+      Class<Q> type, BiFunction<S, Q, Result<R>> handler) {
+    return this.<Q, R>open(
+        type,
+        Mode.QUERY,
+        (state, request, open) -> {
+          Result<R> result = handler.apply(state, request);
+          if (result instanceof Result.Ok<R> ok) {
+            open.respondNow(ok.value());
+          } else {
+            open.complete(result);
+          }
+        });
+  }
+
   /** Adds an idempotent request that usually waits for an event. */
   public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> longPoll(
       Class<Q> type, AsyncHandler<S, Q, R> handler) {

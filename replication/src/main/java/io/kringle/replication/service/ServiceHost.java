@@ -72,6 +72,16 @@ public final class ServiceHost {
     return collections.space();
   }
 
+  /** Returns the approximate size of all data in this node's storage; 0 if it is unknown. */
+  public long storedBytes() {
+    return collections.storedBytes();
+  }
+
+  /** Asks this node's storage to free the space of deleted data, although it is not low yet. */
+  public void reclaimSpace() {
+    collections.reclaimSpace();
+  }
+
   /** Returns the arcs of which this node stores a replica, or is receiving one. */
   public List<Placement> placements() {
     return collections.placements();

@@ -96,6 +96,8 @@ final class StateCache<S extends ServiceState> {
     }
     Loaded loaded = new Loaded(state, context);
     all.put(collection, loaded);
+    // Otherwise committed changes would count until all states are measured again.
+    context.items().onShrink(loaded.account::touch);
     if (definition.admitsAll) {
       context.items().admitAll();
     } else {

@@ -93,6 +93,16 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
+  public long storedBytes() {
+    return collections.storedBytes();
+  }
+
+  @Override
+  public void reclaimSpace() {
+    collections.reclaimSpace();
+  }
+
+  @Override
   public List<Placement> placements() {
     return collections.placements();
   }

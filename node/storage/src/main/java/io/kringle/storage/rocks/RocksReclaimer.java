@@ -74,13 +74,20 @@ final class RocksReclaimer implements AutoCloseable {
     }
   }
 
-  /** Starts a compaction if space is or was low, unless one just ran or would gain nothing. */
+  /** Starts a compaction that is due, if space is or was low. */
   void check(boolean isLow) {
     long now = System.nanoTime();
     if (isLow) {
       activeUntil = now + LINGER_NANOS;
     }
-    if (now - activeUntil >= 0 || now - nextRunAt < 0 || !running.isDone()) {
+    if (now - activeUntil < 0) {
+      startIfDue();
+    }
+  }
+
+  /** Starts a compaction, unless one just ran or would gain nothing. */
+  void startIfDue() {
+    if (System.nanoTime() - nextRunAt < 0 || !running.isDone()) {
       return;
     }
     boolean isPinned = tables.hasOpenViews();

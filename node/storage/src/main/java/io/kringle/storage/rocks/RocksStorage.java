@@ -211,6 +211,14 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     return result;
   }
 
+  /** A compaction writes its output before it deletes its input. */
+  @Override
+  public void reclaim() {
+    if (fault.isEmpty() && freeBytes - reserveBytes > storedBytes().orElse(Long.MAX_VALUE)) {
+      reclaimer.startIfDue();
+    }
+  }
+
   @Override
   public OptionalLong storedBytes() {
     try {

@@ -24,6 +24,10 @@ import java.util.function.Function;
  * wait until leadership is confirmed. It also runs expiry, sweeps and audits.
  */
 public final class RecordService {
+
+  /** Bounds the responses of collections that wait until a majority has confirmed the leader. */
+  private static final long MAX_UNCONFIRMED_BYTES = 8 << 20;
+
   public final CollectionService collections;
   public final RestoreService restore;
   private final Replica replica;
@@ -38,6 +42,7 @@ public final class RecordService {
   private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
   private boolean wasRestoring;
+  private long unconfirmedBytes;
 
   public RecordService(Replica replica, Leadership leadership) {
     this.replica = replica;
@@ -117,6 +122,10 @@ public final class RecordService {
    */
   public void handle(
       Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    if (unconfirmedBytes >= MAX_UNCONFIRMED_BYTES) {
+      done.accept(new ClientMessage.Busy());
+      return;
+    }
     admit(
         ask.collection(),
         () -> collections.handle(sender, ask, reply -> confirmReply(reply, done)),
@@ -130,9 +139,17 @@ public final class RecordService {
 
   private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
     if (isSettled()) {
+      int bytes =
+          reply instanceof CollectionMessage.CollectionReply response
+              ? response.answer().size()
+              : 0;
+      unconfirmedBytes += bytes;
       confirm(
           same -> same.accept(reply),
-          confirmed -> done.accept(confirmed.equals(reply) ? reply : new ClientMessage.Dropped()));
+          confirmed -> {
+            unconfirmedBytes -= bytes;
+            done.accept(confirmed.equals(reply) ? reply : new ClientMessage.Dropped());
+          });
     } else {
       done.accept(new ClientMessage.Dropped());
     }

@@ -322,7 +322,7 @@ final class ClientOperation extends Deadline {
         Math.min(
             MAX_BACK_OFF_MILLIS, MIN_BACK_OFF_MILLIS << Math.min(backOffs++, MAX_DOUBLINGS + 1));
     long wait = mean / 2 + node.world.random().nextLong(mean);
-    backOff = node.world.after(Duration.ofMillis(wait), this::next);
+    backOff = node.world.after(Duration.ofMillis(wait), () -> client.whenRoom(this::next));
   }
 
   @Override

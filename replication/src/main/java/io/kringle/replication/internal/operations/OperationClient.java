@@ -47,7 +47,7 @@ public final class OperationClient {
 
   private final DeferredCalls answers;
 
-  /** The size of the values in {@link #answers}. */
+  /** The size of the values that have not reached their callers yet. */
   private long answerBytes;
 
   /** The number of unanswered requests in batches. */
@@ -88,7 +88,9 @@ public final class OperationClient {
     }
     ClientOperation operation = begin(id, request, deadline, done);
     operation.isAbandoned = isAbandoned;
-    if (request instanceof ClientMessage.Mutation) {
+    // A request to a collection may be a read.
+    if (request instanceof ClientMessage.Mutation
+        && !(request instanceof CollectionMessage.CollectionRequest)) {
       operation.begin();
     } else {
       whenRoom(operation::begin);
@@ -102,12 +104,16 @@ public final class OperationClient {
 
   /** Replies in a later step, and counts the size of the reply's values until then. */
   <T> void later(Consumer<Result<T>> done, Result<T> answer, long bytes) {
+    answers.add(counting(bytes, () -> done.accept(answer)));
+  }
+
+  /** Counts the size of a reply's values until the returned delivery runs. */
+  Runnable counting(long bytes, Runnable delivery) {
     answerBytes += bytes;
-    answers.add(
-        () -> {
-          answerBytes -= bytes;
-          done.accept(answer);
-        });
+    return () -> {
+      answerBytes -= bytes;
+      delivery.run();
+    };
   }
 
   /**
@@ -172,6 +178,8 @@ public final class OperationClient {
       return page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
     } else if (reply instanceof LedgerMessage.LedgerPage page) {
       return page.payloads().stream().mapToLong(Bytes::size).sum();
+    } else if (reply instanceof CollectionMessage.CollectionReply response) {
+      return response.answer().size();
     }
     return reply instanceof RecordMessage.ReadReply found ? found.bytes() : 0;
   }

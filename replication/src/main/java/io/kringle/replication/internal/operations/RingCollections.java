@@ -88,7 +88,10 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
         collection,
         new CollectionMessage.CollectionRequest(collection, encoded, isHeld, id),
         timeout,
-        result -> callbacks.add(() -> done.accept(result.then(this::answer))));
+        result ->
+            callbacks.add(
+                client.counting(
+                    OperationClient.bytes(result), () -> done.accept(result.then(this::answer)))));
   }
 
   private Result<Message> answer(ClientMessage.Reply reply) {
@@ -186,6 +189,16 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   @Override
   public StorageSpace space() {
     return node.space();
+  }
+
+  @Override
+  public long storedBytes() {
+    return node.storage.storedBytes().orElse(0);
+  }
+
+  @Override
+  public void reclaimSpace() {
+    node.storage.reclaim();
   }
 
   @Override

@@ -87,10 +87,21 @@ public sealed interface CacheMessage extends Message {
   /** The result of a write. */
   enum Outcome {
     STORED,
-    /** Evictions cannot make room for the value. The key has no value now. */
-    NO_ROOM,
     /** The lease has ended, or a conditional put has found a value. */
-    CONFLICT
+    CONFLICT,
+    /** The value exceeds its arc's share of the cache's maximum size. */
+    ABOVE_MAXIMUM,
+    /** The value exceeds its arc's share of the budget. */
+    ABOVE_BUDGET,
+    /** A member of the arc is short of memory or disk space. */
+    NO_SPACE,
+    /** The arc has {@link #MAX_CACHES} other caches. */
+    TOO_MANY_CACHES;
+
+    /** Whether evictions cannot make room for the value. Its key has no value now. */
+    public boolean isRejection() {
+      return this != STORED && this != CONFLICT;
+    }
   }
 
   /** Responds to a put or a fill. */

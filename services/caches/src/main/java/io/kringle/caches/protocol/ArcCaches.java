@@ -5,6 +5,7 @@ import io.kringle.caches.messages.CacheItem.Usage;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Capacity;
+import io.kringle.caches.messages.CacheMessage.Outcome;
 import io.kringle.caches.messages.CacheMessage.Totals;
 import io.kringle.common.Alarm;
 import io.kringle.common.Invariant;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 final class ArcCaches {
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration FULL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SHRINK_INTERVAL = Duration.ofMillis(20);
 
   /** Bounds the work of one step while the arc shrinks. */
@@ -44,9 +45,17 @@ final class ArcCaches {
   private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
   private final Alarm nextCheck;
   private long bytes;
+  private long budget;
+
+  /** The budget, or less while space is short. */
   private long limit;
+
   private long uncommittedBytes;
   private boolean isFull;
+
+  /** Whether a member lacks space. It is then asked until it has freed some. */
+  private boolean isShort;
+
   private OptionalLong measuredAt = OptionalLong.empty();
   private boolean hasEnded;
 
@@ -108,8 +117,8 @@ final class ArcCaches {
     return account == null ? requested : account.maxBytes;
   }
 
-  /** Evicts entries until one of this size fits. Returns false if it cannot fit. */
-  Result<Boolean> makeRoom(String cache, long maxBytes, long size) {
+  /** Evicts entries until one of this size fits. Returns the outcome that its write will have. */
+  Result<Outcome> makeRoom(String cache, long maxBytes, long size) {
     if (uncommittedBytes >= server.maxUncommittedBytes()) {
       return Result.failed(ReplicatedService.BUSY);
     }
@@ -117,12 +126,14 @@ final class ArcCaches {
     long charged = size + CacheLayout.usageBytes(cache);
     long share = shareOf(maxBytes);
     Optional<Account> account = open(cache);
-    if (account.isEmpty()
-        || isFull
-        || server.capacities.total().isFull()
-        || charged > limit
-        || size > share) {
-      return Result.ok(false);
+    if (account.isEmpty()) {
+      return Result.ok(Outcome.TOO_MANY_CACHES);
+    } else if (size > share) {
+      return Result.ok(Outcome.ABOVE_MAXIMUM);
+    } else if (charged > budget) {
+      return Result.ok(Outcome.ABOVE_BUDGET);
+    } else if (charged > limit || isFull || server.capacities.total().isFull()) {
+      return Result.ok(Outcome.NO_SPACE);
     }
     if (account.get().excess() > 0) {
       nextCheck.within(SHRINK_INTERVAL);
@@ -132,8 +143,8 @@ final class ArcCaches {
         .ownHand
         .evict(toEvict(account.get().size, size, share))
         .or(() -> hand.evict(toEvict(bytes, charged, limit)))
-        .map(Result::<Boolean>failed)
-        .orElseGet(() -> Result.ok(true));
+        .map(Result::<Outcome>failed)
+        .orElseGet(() -> Result.ok(Outcome.STORED));
   }
 
   private static long toEvict(long used, long added, long max) {
@@ -170,18 +181,20 @@ final class ArcCaches {
     measuredAt = OptionalLong.of(server.host.world().now());
     Capacity each = server.capacities.smallest(shards.get(0).context.id());
     long growth = each.growthBytes() * shards.size();
-    limit = Math.max(0, Math.min(each.budgetBytes() * shards.size(), bytes + growth));
+    budget = each.budgetBytes() * shards.size();
+    limit = Math.max(0, Math.min(budget, bytes + growth));
     isFull = each.isFull();
+    isShort = isFull || growth <= 0;
     if (bytes > limit) {
       nextCheck.within(SHRINK_INTERVAL);
-    } else if (isFull) {
-      nextCheck.within(FULL_INTERVAL);
+    } else if (isShort) {
+      nextCheck.within(SHORT_INTERVAL);
     }
   }
 
   /** Shrinks the arc and its caches to limits that have fallen. */
   private void check() {
-    if (hasEnded || (bytes == 0 && !isFull)) {
+    if (hasEnded || (bytes == 0 && !isShort)) {
       return;
     }
     measureIfDue();

@@ -51,7 +51,7 @@ final class CacheServer {
     capacities = new Capacities(host, config);
     service =
         ReplicatedService.of(CollectionKind.CACHES, context -> new Shard(context, this))
-            .query(CacheMessage.Get.class, Shard::get)
+            .committedQuery(CacheMessage.Get.class, Shard::get)
             .command(CacheMessage.Put.class, Shard::put)
             .longPoll(CacheMessage.Acquire.class, Shard::acquire)
             .idempotent(CacheMessage.Renew.class, Shard::renew)

@@ -37,13 +37,15 @@ public final class CachesLayer implements Layer {
   private final ServiceHost host;
   private final CacheServer server;
   private final ServiceClient client;
+  private final WriteWindow writes;
   private final Loads loads;
 
   public CachesLayer(ServiceHost host, CachesConfig config) {
     this.host = host;
     server = new CacheServer(host, config);
     client = server.client();
-    loads = new Loads(host.world(), client);
+    writes = new WriteWindow(host.world(), client);
+    loads = new Loads(host.world(), client, writes);
   }
 
   public Loads loads() {
@@ -54,6 +56,14 @@ public final class CachesLayer implements Layer {
   public <R extends Message, Q extends CacheMessage.Keyed & LeaderRequest<R>> void call(
       Q request, Consumer<Result<R>> done) {
     client.call(CacheLayout.shardOf(request.key()), request, TIMEOUT, done);
+  }
+
+  public void put(CacheMessage.Put put, Consumer<Result<CacheMessage.Written>> done) {
+    writes.send(put.key(), put, put.value().size(), TIMEOUT, done);
+  }
+
+  public long maxHeapBytes() {
+    return host.world().maxHeapBytes();
   }
 
   /** Removes all entries of a cache, and counts them. */

@@ -41,6 +41,12 @@ final class Capacities {
 
   private static final double DISK_FULL = 1.5;
 
+  /**
+   * A compaction needs space for a copy of its input. So the thresholds on a disk are higher by the
+   * size of the stored data, up to that of a large compaction.
+   */
+  private static final long MAX_COMPACTION_BYTES = 1L << 30;
+
   /** Caches take only this part of the space at a time, as logs and other nodes may need it too. */
   private static final int GROWTH_DIVISOR = 4;
 
@@ -49,6 +55,8 @@ final class Capacities {
   private final ServiceHost host;
   private final CachesConfig config;
   private final BoundedMap<Id, Member> members = BoundedMap.lru(MAX_MEMBERS);
+
+  private long storedBytes;
 
   private static final class Member {
     Optional<Capacity> capacity = Optional.empty();
@@ -63,40 +71,48 @@ final class Capacities {
 
   /** Returns the capacity of this node as a whole. */
   Capacity total() {
-    return of(config, host.space(), 1);
+    return of(config, host.space(), storedBytes, 1);
   }
 
-  /** Returns the capacity of this node for each of its shards. */
+  /** Returns the capacity of this node for each of its shards, and frees space if necessary. */
   Capacity own() {
     long shards = 0;
     for (Placement placement : host.placements()) {
       shards += CacheLayout.SHARDS.stream().filter(placement.arc()::contains).count();
     }
-    return of(config, host.space(), Math.max(1, shards));
+    storedBytes = host.storedBytes();
+    Capacity capacity = of(config, host.space(), storedBytes, Math.max(1, shards));
+    if (capacity.growthBytes() <= 0) {
+      host.reclaimSpace();
+    }
+    return capacity;
   }
 
-  static Capacity of(CachesConfig config, StorageSpace space, long shards) {
+  static Capacity of(CachesConfig config, StorageSpace space, long storedBytes, long shards) {
     long automatic =
         space instanceof StorageSpace.Memory memory
             ? memory.limitBytes() / MEMORY_BUDGET_DIVISOR
             : DISK_BUDGET;
     long budget = config.budgetBytes() > 0 ? config.budgetBytes() : automatic;
-    long free = before(space, MEMORY_SHRINK, DISK_SHRINK);
+    long free = before(space, storedBytes, MEMORY_SHRINK, DISK_SHRINK);
     long growth =
         free > 0
             ? Math.min(CachesConfig.MAX_BYTES, free / GROWTH_DIVISOR)
             : Math.max(-CachesConfig.MAX_BYTES, free);
-    boolean isFull = before(space, MEMORY_FULL, DISK_FULL) <= 0;
+    boolean isFull = before(space, storedBytes, MEMORY_FULL, DISK_FULL) <= 0;
     return new Capacity(budget / shards, growth / shards, isFull);
   }
 
   /** Returns the bytes that are left before a threshold. */
-  private static long before(StorageSpace space, double shareOfLimit, double reserves) {
+  private static long before(
+      StorageSpace space, long stored, double shareOfLimit, double reserves) {
     if (space instanceof StorageSpace.Memory memory) {
       return (long) ((double) memory.limitBytes() * shareOfLimit) - memory.usedBytes();
     }
     StorageSpace.Disk disk = (StorageSpace.Disk) space;
-    return disk.freeBytes() - (long) ((double) disk.reserveBytes() * reserves);
+    return disk.freeBytes()
+        - Math.min(stored, MAX_COMPACTION_BYTES)
+        - (long) ((double) disk.reserveBytes() * reserves);
   }
 
   /** Returns the smallest known capacity of the members that store a shard, and asks them again. */

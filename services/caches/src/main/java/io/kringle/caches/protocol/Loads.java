@@ -2,7 +2,6 @@ package io.kringle.caches.protocol;
 
 import io.kringle.DurationText;
 import io.kringle.KringleCache;
-import io.kringle.KringleCaches;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Acquired;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -41,6 +41,7 @@ public final class Loads {
 
   private final World world;
   private final ServiceClient client;
+  private final WriteWindow writes;
   private final Map<CacheKey, Flight> flights = new HashMap<>();
   private OptionalLong session = OptionalLong.empty();
   long started;
@@ -48,8 +49,11 @@ public final class Loads {
 
   /** Runs the application's loader for one call. */
   public interface Loader {
-    /** Starts or queues a load, and passes its value or failure on in a later step. */
-    void load(Consumer<Result<Bytes>> done);
+    /**
+     * Starts or queues a load, and passes its value or failure on in a later step. The value is
+     * empty if it cannot be sent.
+     */
+    void load(Consumer<Result<Optional<Bytes>>> done);
 
     /** Whether the call is made by another loader, whose thread may be waiting for it. */
     boolean isNested();
@@ -58,22 +62,19 @@ public final class Loads {
     void expedite();
   }
 
-  /** Tells where a value comes from. */
-  public enum Source {
-    /** The cache, or the loader of another caller. */
-    SHARED,
-    /** The caller's latest load, which is stored. */
-    STORED,
-    /** The caller's latest load, which is too large or has no room. */
-    REJECTED
+  /** The result of a call. */
+  public sealed interface Loaded {
+    /** A value from the cache, or from the loader of another caller. */
+    record Shared(Value value) implements Loaded {}
+
+    /** The caller's latest load is current. The outcome is empty if its value was not sent. */
+    record Own(Optional<Outcome> outcome) implements Loaded {}
   }
 
-  /** The result of a call. */
-  public record Loaded(Value value, Source source) {}
-
-  Loads(World world, ServiceClient client) {
+  Loads(World world, ServiceClient client, WriteWindow writes) {
     this.world = world;
     this.client = client;
+    this.writes = writes;
   }
 
   /** Returns the value of a key that the caller has missed, as {@link KringleCache} specifies. */
@@ -159,7 +160,7 @@ public final class Loads {
         return;
       }
       if (result.fold(value -> true, failure -> failure.kind() != Failure.Kind.TIMEOUT)) {
-        share(result.map(acquired -> new Loaded(acquired.value().orElseThrow(), Source.SHARED)));
+        share(result.map(acquired -> new Loaded.Shared(acquired.value().orElseThrow())));
       }
       acquire();
     }
@@ -199,15 +200,15 @@ public final class Loads {
               });
     }
 
-    private void onLoaded(Load load, Result<Bytes> result) {
+    private void onLoaded(Load load, Result<Optional<Bytes>> result) {
       if (!load.equals(running)) {
         return;
       }
       running = null;
-      if (result instanceof Result.Ok<Bytes> ok) {
+      if (result instanceof Result.Ok<Optional<Bytes>> ok) {
         load.caller().deadline.cancel();
         store(load, ok.value());
-      } else if (result instanceof Result.Failed<Bytes> failure) {
+      } else if (result instanceof Result.Failed<Optional<Bytes>> failure) {
         failed++;
         complete(load.caller(), Result.failed(failure.failure()));
         release(load.token());
@@ -219,36 +220,41 @@ public final class Loads {
       send(new CacheMessage.Release(key, token), result -> acquire());
     }
 
-    /** A value that is too large to be sent still needs the leader's word that it is current. */
-    private void store(Load load, Bytes value) {
-      if (value.size() > KringleCaches.MAX_VALUE_BYTES) {
+    /** A value that is not sent still needs the leader's word that it is current. */
+    private void store(Load load, Optional<Bytes> value) {
+      if (value.isEmpty()) {
         send(
             new CacheMessage.Release(key, load.token()),
             result ->
                 onStored(
                     load,
                     value,
-                    result.map(lease -> lease.found() ? Outcome.NO_ROOM : Outcome.CONFLICT)));
+                    result.map(
+                        lease ->
+                            lease.found() ? Optional.empty() : Optional.of(Outcome.CONFLICT))));
       } else {
-        send(
-            new CacheMessage.Fill(key, load.token(), value, load.caller().retention),
-            result -> onStored(load, value, result.map(CacheMessage.Written::outcome)));
+        requests++;
+        writes.send(
+            key,
+            new CacheMessage.Fill(key, load.token(), value.get(), load.caller().retention),
+            value.get().size(),
+            ServiceClient.TIMEOUT,
+            result -> onStored(load, value, result.map(written -> Optional.of(written.outcome()))));
       }
     }
 
-    private void onStored(Load load, Bytes bytes, Result<Outcome> result) {
+    private void onStored(Load load, Optional<Bytes> value, Result<Optional<Outcome>> result) {
       renewal.cancel();
       Caller caller = load.caller();
-      if (result instanceof Result.Failed<Outcome> failure) {
-        complete(caller, Result.failed(failure.failure()));
+      if (!result.isOk()) {
+        complete(caller, result.map(Loaded.Own::new));
         release(load.token());
         return;
       }
-      if (!result.equals(Result.ok(Outcome.CONFLICT))) {
-        Value value = new Value(load.token(), 0, bytes);
-        boolean isStored = result.equals(Result.ok(Outcome.STORED));
-        complete(caller, Result.ok(new Loaded(value, isStored ? Source.STORED : Source.REJECTED)));
-        share(Result.ok(new Loaded(value, Source.SHARED)));
+      if (!result.equals(Result.ok(Optional.of(Outcome.CONFLICT)))) {
+        complete(caller, result.map(Loaded.Own::new));
+        value.ifPresent(
+            bytes -> share(Result.ok(new Loaded.Shared(new Value(load.token(), 0, bytes)))));
       } else if (caller.loads >= KringleCache.MAX_LOADS) {
         String reason = key + " was invalidated during each of " + caller.loads + " loads";
         complete(caller, Result.failed(Failure.Kind.RETRIES_EXHAUSTED, reason));

@@ -73,14 +73,21 @@ final class Shard implements ServiceState {
   }
 
   private Optional<Value> read(String key) {
+    return live(key, stored(key));
+  }
+
+  private Optional<Value> live(String key, Optional<Entry> stored) {
     long time = context.time();
-    Optional<Entry> live = stored(key).filter(entry -> entry.expiresAt() > time);
+    Optional<Entry> live = stored.filter(entry -> entry.expiresAt() > time);
     live.ifPresent(entry -> references.read(key));
     return live.map(entry -> new Value(entry.stamp(), entry.expiresAt() - time, entry.value()));
   }
 
+  /** Reads the committed entry, so that no copies of values pile up behind uncommitted changes. */
   Result<Lookup> get(CacheMessage.Get get) {
-    Optional<Value> value = read(CacheLayout.itemOf(get.key()));
+    String key = CacheLayout.itemOf(get.key());
+    Optional<Value> value =
+        live(key, context.stored().get(key).flatMap(item -> item.read(Entry.class)));
     arc().countRead(get.key().cache(), value.isPresent());
     return Result.ok(
         new Lookup(
@@ -129,7 +136,7 @@ final class Shard implements ServiceState {
       return Result.ok(new Written(isCopy ? Outcome.STORED : Outcome.CONFLICT));
     }
     Result<Written> result = write(fill.key(), fill.token(), fill.value(), fill.retention());
-    if (result.equals(Result.ok(new Written(Outcome.NO_ROOM)))) {
+    if (result.fold(written -> written.outcome().isRejection(), failure -> false)) {
       unstored = Optional.of(new Value(fill.token(), 0, fill.value()));
     }
     if (result.isOk()) {
@@ -159,12 +166,12 @@ final class Shard implements ServiceState {
     long size = CacheLayout.entryBytes(key, value);
     return arc.makeRoom(name.cache(), maxBytes, size)
         .then(
-            hasRoom -> {
+            outcome -> {
               ShardBatch batch = new ShardBatch(this);
               stored(key).ifPresent(earlier -> batch.remove(key, earlier));
-              if (!hasRoom) {
+              if (outcome.isRejection()) {
                 server.rejections++;
-                return batch.propose(new Written(Outcome.NO_ROOM));
+                return batch.propose(new Written(outcome));
               }
               long expiresAt = context.time() + retention.ttlMillis();
               batch.add(key, new Entry(stamp, expiresAt, value), maxBytes);

@@ -3,7 +3,6 @@ package io.kringle.caches.runtime;
 import io.kringle.CacheOptions;
 import io.kringle.CacheStats;
 import io.kringle.KringleCache;
-import io.kringle.KringleCaches;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.Names;
@@ -196,38 +195,34 @@ final class LiveCache<T> implements KringleCache<T> {
         text,
         key -> {
           Bytes bytes = encode(value);
-          if (bytes.size() > KringleCaches.MAX_VALUE_BYTES) {
-            return calls.failed(rejected(key, bytes));
+          int size = bytes.size();
+          Optional<KringleException> rejection = caches.pending.add(key, size);
+          if (rejection.isPresent()) {
+            counters.rejections.increment();
+            return calls.failed(rejection.get());
           }
-          return ask("cache_put", new CacheMessage.Put(key, bytes, retention, ifAbsent))
-              .whenComplete((written, failure) -> caches.writes.add(key))
-              .thenCompose(written -> isStored(key, bytes, written.outcome()));
+          CacheMessage.Put put = new CacheMessage.Put(key, bytes, retention, ifAbsent);
+          return calls
+              .<CacheMessage.Written>ask(
+                  "cache_put", (stack, done) -> stack.layer(CachesLayer.class).put(put, done))
+              .whenComplete(
+                  (written, failure) -> {
+                    caches.pending.remove(size);
+                    caches.writes.add(key);
+                  })
+              .thenCompose(written -> isStored(key, written.outcome()));
         });
   }
 
-  private KringleFuture<Boolean> isStored(CacheKey key, Bytes value, Outcome outcome) {
+  private KringleFuture<Boolean> isStored(CacheKey key, Outcome outcome) {
+    if (outcome.isRejection()) {
+      counters.rejections.increment();
+      return calls.failed(Rejections.of(key, outcome));
+    }
     if (outcome == Outcome.STORED) {
       counters.puts.increment();
     }
-    return outcome == Outcome.NO_ROOM
-        ? calls.failed(rejected(key, value))
-        : completed(outcome == Outcome.STORED);
-  }
-
-  /** Counts a value that is not stored, and returns the reason. */
-  KringleException rejected(CacheKey key, Bytes value) {
-    counters.rejections.increment();
-    String subject = "the value of " + key + " is not stored: it has " + value.size() + " bytes, ";
-    return value.size() > KringleCaches.MAX_VALUE_BYTES
-        ? new KringleException(
-            KringleException.Kind.TOO_LARGE, subject + "more than " + KringleCaches.MAX_VALUE_BYTES)
-        : new KringleException(
-            KringleException.Kind.NO_SPACE,
-            subject
-                + "and its range of the ring has no room for that. Raise the cache's maximum size"
-                + " or caches.budget, free space on the members, or use at most "
-                + CacheMessage.MAX_CACHES
-                + " caches");
+    return completed(outcome == Outcome.STORED);
   }
 
   @Override

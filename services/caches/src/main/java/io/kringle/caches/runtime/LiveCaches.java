@@ -12,6 +12,7 @@ import io.kringle.caches.protocol.CachesLayer;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ final class LiveCaches implements KringleCaches, FeatureRuntime {
 
   final NodeContext context;
   final LocalWrites writes = new LocalWrites();
+
+  final PendingValues pending = new PendingValues();
 
   /** The keys whose loads are waiting for the current thread. */
   final ThreadLocal<List<CacheKey>> loading = ThreadLocal.withInitial(List::of);
@@ -32,6 +35,11 @@ final class LiveCaches implements KringleCaches, FeatureRuntime {
   @Override
   public Map<Class<?>, Object> apis() {
     return Map.of(KringleCaches.class, this);
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    pending.setHeap(stack.layer(CachesLayer.class).maxHeapBytes());
   }
 
   @Override

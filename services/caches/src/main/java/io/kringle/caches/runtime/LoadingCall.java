@@ -4,6 +4,8 @@ import io.kringle.KringleCache;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.messages.CacheMessage.Outcome;
+import io.kringle.caches.messages.CacheMessage.Value;
 import io.kringle.caches.protocol.CachesLayer;
 import io.kringle.caches.protocol.Loads;
 import io.kringle.common.Bytes;
@@ -14,6 +16,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +43,10 @@ final class LoadingCall<T> {
   /** Whether the call has failed, so that a loader that still waits for a thread is skipped. */
   private volatile boolean hasEnded;
 
+  /** The size of the latest value, while it counts as pending. Guarded by this object. */
+  private int heldBytes;
+
+  private volatile @Nullable KringleException unsent;
   private int unreadable;
 
   /** Must be created on the caller's thread. */
@@ -77,12 +84,10 @@ final class LoadingCall<T> {
                         cache.options.loadTimeout(),
                         new Submitter(stack),
                         done))
+        .whenComplete((result, thrown) -> release(thrown != null))
         .exceptionallyCompose(
-            thrown -> {
-              hasEnded = true;
-              return cache.calls.failed(
-                  Objects.requireNonNullElse(failure, ApiFailures.of(thrown)));
-            })
+            thrown ->
+                cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
         .thenCompose(this::convert);
   }
 
@@ -96,7 +101,7 @@ final class LoadingCall<T> {
     }
 
     @Override
-    public void load(Consumer<Result<Bytes>> done) {
+    public void load(Consumer<Result<Optional<Bytes>>> done) {
       AtomicBoolean hasStarted = new AtomicBoolean();
       Runnable once =
           () -> {
@@ -133,7 +138,7 @@ final class LoadingCall<T> {
     }
   }
 
-  private void run(Consumer<Result<Bytes>> done) {
+  private void run(Consumer<Result<Optional<Bytes>>> done) {
     if (hasEnded) {
       return;
     }
@@ -154,49 +159,70 @@ final class LoadingCall<T> {
     }
   }
 
-  private Result<Bytes> encode(@Nullable T value) {
+  private Result<Optional<Bytes>> encode(@Nullable T value) {
     if (value == null) {
       return refused(new NullPointerException("it returned null"));
     }
     try {
       Bytes bytes = cache.encode(value);
       loaded = value;
-      return Result.ok(bytes);
+      return Result.ok(tryHold(bytes.size()) ? Optional.of(bytes) : Optional.empty());
     } catch (IllegalArgumentException unwritable) {
       return failed(ApiFailures.invalid(unwritable));
     }
   }
 
-  private Result<Bytes> refused(Throwable thrown) {
+  private Result<Optional<Bytes>> refused(Throwable thrown) {
     Throwable cause = ApiFailures.cause(thrown);
     String reason = "the loader of " + key + " failed: " + ApiFailures.reason(cause);
     return failed(new KringleException(KringleException.Kind.REFUSED, reason, cause));
   }
 
-  private Result<Bytes> failed(KringleException exception) {
+  private Result<Optional<Bytes>> failed(KringleException exception) {
     cache.counters.loadFailures.increment();
     failure = exception;
     return Result.failed(Failure.Kind.REFUSED, "the loader of " + key + " failed");
   }
 
-  private KringleFuture<T> convert(Loads.Loaded result) {
-    if (result.source() == Loads.Source.SHARED) {
-      return cache.decode(key, result.value()).map(cache::completed).orElseGet(() -> retry(result));
+  private synchronized boolean tryHold(int bytes) {
+    release(false);
+    if (hasEnded) {
+      return false;
     }
-    if (result.source() == Loads.Source.STORED) {
+    unsent = cache.caches.pending.add(key, bytes).orElse(null);
+    heldBytes = unsent == null ? bytes : 0;
+    return unsent == null;
+  }
+
+  private synchronized void release(boolean isFinal) {
+    hasEnded = hasEnded || isFinal;
+    cache.caches.pending.remove(heldBytes);
+    heldBytes = 0;
+  }
+
+  private KringleFuture<T> convert(Loads.Loaded result) {
+    if (result instanceof Loads.Loaded.Shared shared) {
+      Value value = shared.value();
+      return cache.decode(key, value).map(cache::completed).orElseGet(() -> retry(value));
+    }
+    Optional<Outcome> outcome = ((Loads.Loaded.Own) result).outcome();
+    if (outcome.equals(Optional.of(Outcome.STORED))) {
       cache.counters.puts.increment();
     } else {
-      String reason = String.valueOf(cache.rejected(key, result.value().bytes()).getMessage());
-      cache.counters.warn(cache.calls.nanos(), "Returning a loaded value, although " + reason);
+      KringleException reason =
+          outcome.isPresent() ? Rejections.of(key, outcome.get()) : Objects.requireNonNull(unsent);
+      cache.counters.rejections.increment();
+      cache.counters.warn(
+          cache.calls.nanos(), "Returning a loaded value, although " + reason.getMessage());
     }
     return cache.completed(Objects.requireNonNull(loaded));
   }
 
-  private KringleFuture<T> retry(Loads.Loaded result) {
+  private KringleFuture<T> retry(Value value) {
     if (++unreadable == KringleCache.MAX_LOADS) {
       String reason = "other callers keep storing values for " + key + " that have another type";
       return cache.calls.failed(new KringleException(KringleException.Kind.INVALID, reason));
     }
-    return cache.discard(key, result.value()).thenCompose(done -> start());
+    return cache.discard(key, value).thenCompose(done -> start());
   }
 }

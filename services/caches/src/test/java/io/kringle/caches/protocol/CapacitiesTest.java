@@ -25,8 +25,17 @@ final class CapacitiesTest {
     assertThat(capacity(disk(150)).isFull()).isTrue();
   }
 
+  @Test
+  void cachesLeaveSpaceForACompaction() {
+    CachesConfig config = new CachesConfig(0);
+
+    assertThat(Capacities.of(config, disk(400), 249 * MIB, 1).isFull()).isFalse();
+    assertThat(Capacities.of(config, disk(400), 250 * MIB, 1).isFull()).isTrue();
+    assertThat(Capacities.of(config, disk(1_200), 100_000 * MIB, 1).isFull()).isFalse();
+  }
+
   private static Capacity capacity(StorageSpace space) {
-    return Capacities.of(new CachesConfig(0), space, 2);
+    return Capacities.of(new CachesConfig(0), space, 0, 2);
   }
 
   private static StorageSpace memory(long usedMib) {

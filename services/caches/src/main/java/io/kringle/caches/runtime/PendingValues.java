@@ -1,0 +1,40 @@
+package io.kringle.caches.runtime;
+
+import io.kringle.KringleCaches;
+import io.kringle.KringleException;
+import io.kringle.caches.messages.CacheKey;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Bounds the serialized values of a node that are not stored yet. Thread-safe. */
+final class PendingValues {
+
+  private static final int HEAP_DIVISOR = 6;
+
+  private final AtomicLong bytes = new AtomicLong();
+  private volatile long maxBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+
+  /** Sets the heap of the node, which in a simulation is not that of the JVM. */
+  void setHeap(long heapBytes) {
+    maxBytes = heapBytes / HEAP_DIVISOR;
+  }
+
+  /** Counts a value, or returns why it cannot be sent. */
+  Optional<KringleException> add(CacheKey key, int size) {
+    if (size > KringleCaches.MAX_VALUE_BYTES) {
+      String reason = "it has " + size + " bytes, more than " + KringleCaches.MAX_VALUE_BYTES;
+      return Optional.of(Rejections.of(KringleException.Kind.TOO_LARGE, key, reason));
+    }
+    if (bytes.getAndAdd(size) >= maxBytes) {
+      remove(size);
+      String reason =
+          "cache values that wait to be stored fill a sixth of the heap; write fewer at a time";
+      return Optional.of(Rejections.of(KringleException.Kind.OVERLOADED, key, reason));
+    }
+    return Optional.empty();
+  }
+
+  void remove(int size) {
+    bytes.addAndGet(-size);
+  }
+}
