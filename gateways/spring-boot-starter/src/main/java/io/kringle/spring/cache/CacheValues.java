@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  * as {@code ["list", value, value]}. The fields of an object are read by their declared types.
  */
 final class CacheValues implements KringleCodec {
+  /**
+   * Writing and checking a value takes several times its size. More writers than processors gain
+   * nothing, and all threads of a web server together could fill the heap.
+   */
+  private static final Semaphore WRITERS =
+      new Semaphore(2 * Runtime.getRuntime().availableProcessors());
+
   private final ObjectMapper mapper;
   private final AllowedTypes types;
 
@@ -40,7 +48,12 @@ final class CacheValues implements KringleCodec {
 
   @Override
   public byte[] encode(Object cached, Type type) throws IOException {
-    return write(((Cached) cached).value());
+    WRITERS.acquireUninterruptibly();
+    try {
+      return write(((Cached) cached).value());
+    } finally {
+      WRITERS.release();
+    }
   }
 
   @Override
