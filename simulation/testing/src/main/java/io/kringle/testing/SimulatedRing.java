@@ -418,16 +418,6 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return member(node).log().lines();
   }
 
-  /** Returns the storage of a running node, for Kringle's own checks. It must only be read. */
-  public ArcStorage storage(int node) {
-    return up(node).instance().records();
-  }
-
-  /** Returns the arcs that a running node stores, for Kringle's own checks. */
-  public List<ArcStatus> arcs(int node) {
-    return up(node).instance().stack().records().arcs();
-  }
-
   public long seed() {
     return simulation.seed();
   }
@@ -482,7 +472,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return member;
   }
 
-  private SimulatedMember<S> up(int node) {
+  SimulatedMember<S> up(int node) {
     SimulatedMember<S> member = member(node);
     if (!member.isUp()) {
       throw new IllegalStateException("node " + node + " is down: " + this);

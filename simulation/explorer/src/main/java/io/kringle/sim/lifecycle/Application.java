@@ -3,6 +3,7 @@ package io.kringle.sim.lifecycle;
 import io.kringle.Kringle;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.testing.RingInspector;
 import io.kringle.testing.SimulatedRing;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,12 +46,12 @@ public final class Application {
 
   /** Returns the storage of a running member, which must only be read. */
   public ArcStorage storage() {
-    return ring.get().storage(machine.number);
+    return RingInspector.storage(ring.get(), machine.number);
   }
 
   /** Returns the arcs that a running member stores. */
   public List<ArcStatus> arcs() {
-    return ring.get().arcs(machine.number);
+    return RingInspector.arcs(ring.get(), machine.number);
   }
 
   /** Called before the next process starts on the same machine. */

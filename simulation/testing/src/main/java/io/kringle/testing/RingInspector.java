@@ -1,0 +1,21 @@
+package io.kringle.testing;
+
+import io.kringle.replication.ArcStatus;
+import io.kringle.replication.ArcStorage;
+import java.util.List;
+
+/** Looks inside the running nodes of a simulated ring, for Kringle's own checks. */
+public final class RingInspector {
+
+  private RingInspector() {}
+
+  /** Returns the storage of a node, which must only be read. */
+  public static ArcStorage storage(SimulatedRing<?> ring, int node) {
+    return ring.up(node).instance().records();
+  }
+
+  /** Returns the arcs that a node stores. */
+  public static List<ArcStatus> arcs(SimulatedRing<?> ring, int node) {
+    return ring.up(node).instance().stack().records().arcs();
+  }
+}
