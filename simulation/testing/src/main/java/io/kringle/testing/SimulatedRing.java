@@ -5,8 +5,6 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
-import io.kringle.replication.ArcStatus;
-import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
