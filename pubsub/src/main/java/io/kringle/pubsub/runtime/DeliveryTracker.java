@@ -1,10 +1,9 @@
 package io.kringle.pubsub.runtime;
 
 import io.kringle.replication.LedgerEpochs;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -17,8 +16,11 @@ import java.util.function.Supplier;
  * <p>Used in steps of the node only. Other threads complete the deliveries.
  */
 final class DeliveryTracker {
-  /** The deliveries in order, from the first that was unacknowledged at the latest delivery. */
-  private final Map<Long, CompletableFuture<?>> deliveries = new LinkedHashMap<>();
+  /**
+   * The deliveries, from the first that was unacknowledged at the latest delivery. A node may have
+   * many idle subscriptions, in which a hash map would retain its table, and any map its views.
+   */
+  private final NavigableMap<Long, CompletableFuture<?>> deliveries = new TreeMap<>();
 
   /** The number of the next message; 0 if it is not known yet. */
   private long next;
@@ -35,9 +37,8 @@ final class DeliveryTracker {
   void enter(LedgerEpochs epochs) {
     long kept = epochs.lastKeptOf(epoch < 0 ? epochs.current() : epoch);
     next = Math.min(next - 1, kept) + 1;
-    // The map would retain its view, and a node may have many idle subscriptions.
-    if (!deliveries.isEmpty()) {
-      deliveries.keySet().removeIf(sequence -> sequence > kept);
+    while (!deliveries.isEmpty() && deliveries.lastKey() > kept) {
+      deliveries.pollLastEntry();
     }
     epoch = epochs.current();
   }
@@ -66,13 +67,12 @@ final class DeliveryTracker {
   /** Returns the highest number up to which all messages are acknowledged. */
   long settled() {
     dropAcknowledged();
-    return (deliveries.isEmpty() ? next : deliveries.keySet().iterator().next()) - 1;
+    return (deliveries.isEmpty() ? next : deliveries.firstKey()) - 1;
   }
 
   private void dropAcknowledged() {
-    Iterator<CompletableFuture<?>> oldest = deliveries.values().iterator();
-    while (oldest.hasNext() && oldest.next().isDone()) {
-      oldest.remove();
+    while (!deliveries.isEmpty() && deliveries.firstEntry().getValue().isDone()) {
+      deliveries.pollFirstEntry();
     }
   }
 
