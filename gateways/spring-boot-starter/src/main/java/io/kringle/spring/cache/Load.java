@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a method with {@code sync = true}. Runs the method whenever the cache gives this call
- * its turn, and remembers the latest run, whose outcome the caller gets if the cache fails.
+ * its turn, and remembers the latest run, which may still serve the caller if the cache fails.
  */
 final class Load {
   /** The loads that wait for the current thread. */
@@ -78,7 +78,10 @@ final class Load {
     return run;
   }
 
-  /** Continues without the cache, unless the method itself has failed. */
+  /**
+   * Continues without the cache, unless the method itself has failed. A finished run that the cache
+   * has not confirmed may predate an eviction, so the method then runs again.
+   */
   CompletableFuture<Cached> recover(Throwable thrown) {
     CompletableFuture<Cached> own;
     synchronized (this) {
@@ -90,10 +93,10 @@ final class Load {
     }
     KringleException failure = Failures.of(thrown);
     failures.tolerate(failure);
-    // A call waits again after its run only if that run was invalidated.
-    boolean isStale =
-        own != null && own.isDone() && failure.kind() == KringleException.Kind.TIMEOUT;
-    return own == null || isStale ? run() : own;
+    // The cache reports that a value cannot be serialized only after it has found it current.
+    boolean mayBeStale =
+        own != null && own.isDone() && failure.kind() != KringleException.Kind.INVALID;
+    return own == null || mayBeStale ? run() : own;
   }
 
   private CompletableFuture<Cached> run() {

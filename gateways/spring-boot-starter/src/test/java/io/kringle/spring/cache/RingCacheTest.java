@@ -105,12 +105,26 @@ final class RingCacheTest {
   }
 
   @Test
-  void aLoadThatIsAlwaysEvictedEndsAndIsNotStored() {
+  void aLoadThatIsAlwaysEvictedGivesWayToARunWithoutTheCache() {
     Integer value = cache.get("k", () -> other.invalidate() ? -1 : runs.incrementAndGet());
 
-    assertThat(value).isEqualTo(KringleCache.MAX_LOADS);
+    assertThat(value).isEqualTo(KringleCache.MAX_LOADS + 1);
     assertThat(other.get("k")).isNull();
     assertThat(failures()).isEqualTo(1);
+  }
+
+  @Test
+  void anEvictedLoadRunsAgainEvenIfItsValueCannotBeStored() {
+    for (Object unstorable : List.of(TOO_LARGE, new File("/"))) {
+      runs.set(0);
+      Object value =
+          cache.get(
+              "k",
+              () -> runs.incrementAndGet() == 1 && !other.evictIfPresent("k") ? unstorable : "new");
+
+      assertThat(value).isEqualTo("new");
+      other.evict("k");
+    }
   }
 
   @Test
@@ -260,16 +274,19 @@ final class RingCacheTest {
   }
 
   @Test
-  void aMethodDuringWhichTheRingFailsRunsOnce() {
+  void aResultThatTheRingCannotConfirmIsComputedAgain() {
     Integer value =
         cache.get(
             "k",
             () -> {
-              ring.crash(0);
+              if (runs.get() == 0) {
+                other.evict("k");
+                ring.crash(0);
+              }
               return runs.incrementAndGet();
             });
 
-    assertThat(value).isEqualTo(1);
+    assertThat(value).isEqualTo(2);
     assertThat(failures()).isEqualTo(1);
   }
 

@@ -168,19 +168,18 @@ final class LoadingCall<T> {
       loaded = value;
       return Result.ok(tryHold(bytes.size()) ? Optional.of(bytes) : Optional.empty());
     } catch (IllegalArgumentException unwritable) {
-      return failed(ApiFailures.invalid(unwritable));
+      // Reported only for a current load, because the Spring cache then returns the value itself.
+      cache.counters.loadFailures.increment();
+      unsent = ApiFailures.invalid(unwritable);
+      return Result.ok(Optional.empty());
     }
   }
 
   private Result<Optional<Bytes>> refused(Throwable thrown) {
     Throwable cause = ApiFailures.cause(thrown);
     String reason = "the loader of " + key + " failed: " + ApiFailures.reason(cause);
-    return failed(new KringleException(KringleException.Kind.REFUSED, reason, cause));
-  }
-
-  private Result<Optional<Bytes>> failed(KringleException exception) {
     cache.counters.loadFailures.increment();
-    failure = exception;
+    failure = new KringleException(KringleException.Kind.REFUSED, reason, cause);
     return Result.failed(Failure.Kind.REFUSED, "the loader of " + key + " failed");
   }
 
@@ -211,6 +210,9 @@ final class LoadingCall<T> {
     } else {
       KringleException reason =
           outcome.isPresent() ? Rejections.of(key, outcome.get()) : Objects.requireNonNull(unsent);
+      if (reason.kind() == KringleException.Kind.INVALID) {
+        return cache.calls.failed(reason);
+      }
       cache.counters.rejections.increment();
       cache.counters.warn(
           cache.calls.nanos(), "Returning a loaded value, although " + reason.getMessage());
