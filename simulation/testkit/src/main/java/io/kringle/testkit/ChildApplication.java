@@ -41,6 +41,13 @@ public final class ChildApplication {
   /** Asserts that the application exits normally, and returns the lines of its output. */
   public static List<String> run(List<String> classPath, Class<?> main, String... arguments)
       throws IOException, InterruptedException {
+    return run(List.of(), classPath, main, arguments);
+  }
+
+  /** Like {@link #run(List, Class, String...)}, with further options for the JVM. */
+  public static List<String> run(
+      List<String> options, List<String> classPath, Class<?> main, String... arguments)
+      throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -48,8 +55,9 @@ public final class ChildApplication {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                String.join(File.pathSeparator, classPath),
-                main.getName()));
+                String.join(File.pathSeparator, classPath)));
+    command.addAll(options);
+    command.add(main.getName());
     command.addAll(List.of(arguments));
     Path log = Files.createTempFile(main.getSimpleName(), ".log");
     Process process =

@@ -7,42 +7,23 @@ import io.kringle.KringleCache;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.testkit.ChildApplication;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a real node with default settings, whose heap is smaller than a burst of values. */
 final class SmallHeapTest {
 
   @Test
-  void burstsOfLargeValuesDoNotExhaustTheHeap(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    Path output = directory.resolve("output");
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Application.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      int exitCode = child.waitFor();
-      assertThat(exitCode).as("%s", Files.readString(output)).isZero();
-    } finally {
-      child.destroyForcibly();
-    }
+  void burstsOfLargeValuesDoNotExhaustTheHeap() throws IOException, InterruptedException {
+    ChildApplication.run(
+        List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
+        ChildApplication.CLASS_PATH,
+        Application.class);
   }
 
   static final class Application {
