@@ -20,7 +20,8 @@ import java.util.function.Function;
  *
  * <p>A key has 1 to {@link KringleCaches#MAX_KEY_BYTES} bytes of UTF-8. Operations outlast the
  * election of a leader, and fail with {@code UNAVAILABLE} or {@code OUTCOME_UNKNOWN} after 5 s
- * without one; during a load, after 10 s.
+ * without one; during a load, after 10 s. A value may also wait up to 5 s before it is sent, while
+ * 4 MiB of this node's values are in flight.
  *
  * @param <T> the type of the values
  */

@@ -21,7 +21,7 @@ final class Call<T> {
     this.request = request;
   }
 
-  /** Decodes the state anew, because commands modify it, and verbose results keep it. */
+  /** Decodes a new copy of the state, because commands modify it, and verbose results keep it. */
   Evaluation evaluate(Optional<byte[]> state, long nowNanos) {
     MutableBucketEntry entry = new MutableBucketEntry(state.orElse(null));
     CommandResult<T> found = request.getCommand().execute(entry, nowNanos);

@@ -31,7 +31,7 @@ public final class KringleSession implements Session {
   private final Set<String> changedNames = new HashSet<>();
   private String id;
 
-  /** Has the current times, and the attributes as they were loaded. */
+  /** Holds the current times, and the attributes as they were loaded. */
   private StoredSession state;
 
   private boolean isNew;

@@ -48,7 +48,7 @@ public sealed interface CacheMessage extends Message {
   /** Reads an entry. If it has the stamp that the sender knows, its bytes are left out. */
   record Get(CacheKey key, long knownStamp) implements CacheMessage, Keyed, LeaderRequest<Lookup> {}
 
-  /** Has the value, unless the key is missing or has expired. */
+  /** The response to a get. The value is empty if the key is missing or has expired. */
   record Lookup(Optional<Value> value) implements CacheMessage {}
 
   /**
@@ -59,7 +59,7 @@ public sealed interface CacheMessage extends Message {
   record Acquire(CacheKey key, long session)
       implements CacheMessage, Keyed, LeaderRequest<Acquired> {}
 
-  /** Has the value, or else the token of the lease. */
+  /** Contains either the value or the token of the lease. */
   record Acquired(Optional<Value> value, long token) implements CacheMessage {}
 
   /** Extends a lease. */
