@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,7 @@ final class BlobCommandTest {
   /** The blob is replaced before its content is read, while it is, and after all blobs are. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1 << 20, 24 << 20})
+  @Tag("long")
   void aBlobThatIsReplacedDuringABackupIsRestoredInOneOfItsVersions(int afterBytes)
       throws IOException {
     byte[] old = new byte[24 << 20];

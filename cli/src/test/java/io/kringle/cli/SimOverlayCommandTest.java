@@ -85,6 +85,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void traceHashDependsOnlyOnSeedAcrossJvms(@TempDir Path directory) throws IOException {
     String here = json(SMALL).path("trace_hash").asText();
     assertThat(here).matches("[0-9a-f]{16}");

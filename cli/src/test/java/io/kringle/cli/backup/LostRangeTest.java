@@ -186,6 +186,7 @@ final class LostRangeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
+  @Tag("long")
   void replicasThatReturnServeNothingButKeepTheirData(int returning) throws IOException {
     start(returning);
     lose(5);
@@ -295,6 +296,7 @@ final class LostRangeTest {
   }
 
   @Test
+  @Tag("long")
   void rangeLostTwiceReusesNoVersion() {
     start(1);
     String id = ring.node(clockwise.get((clockwise.indexOf(0) + 4) % 8)).id();

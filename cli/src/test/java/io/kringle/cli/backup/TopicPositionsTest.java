@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ final class TopicPositionsTest {
 
   @ParameterizedTest
   @CsvSource({"7, 0", "7, 10", "7, 25", "0, 25"})
+  @Tag("long")
   void consumersReceiveEveryMessageThatIsPublishedAfterARestore(int early, int beforeTheyReturn)
       throws IOException {
     SimulatedRing<Kringle> restored = restoreSkewed(early);
@@ -152,6 +154,7 @@ final class TopicPositionsTest {
   }
 
   @Test
+  @Tag("long")
   void runningConsumersReceiveTheMessagesThatReuseNumbersAfterARecovery() {
     SimulatedRing<Kringle> ring = ring();
     Consumers consumers = new Consumers(ring.node(ring.addClient()));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -63,6 +64,7 @@ final class ArcClockRestartTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void elapsedTimeOfDeadlinesSurvivesRestart(Restart restart) {
     for (Deadline deadline : Deadline.values()) {
       ring = SimulatedRing.builder().nodes(restart.nodes).seed(3).start();

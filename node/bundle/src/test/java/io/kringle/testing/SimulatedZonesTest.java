@@ -140,6 +140,7 @@ final class SimulatedZonesTest {
   }
 
   @Test
+  @Tag("long")
   void twoZonesCauseAWarningUntilAThirdIsAdded() {
     try (SimulatedRing<Kringle> ring = start(1, 3, 2)) {
       assertThat(warnings(ring))
