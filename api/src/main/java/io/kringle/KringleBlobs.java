@@ -69,7 +69,7 @@ public interface KringleBlobs {
   KringleFuture<BlobInfo> get(String blob, Path target, Consumer<BlobProgress> progress);
 
   /**
-   * Opens a range of a blob for reading. The pieces of the range are fetched first, and the stream
+   * Opens a range of a blob for reading. Only the pieces of the range are fetched, and the stream
    * blocks until the next piece has arrived. The caller must close the stream, and must not read it
    * on an event loop. A failed download is an {@code IOException} whose cause is a {@link
    * KringleException}.

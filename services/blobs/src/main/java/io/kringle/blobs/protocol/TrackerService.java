@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class TrackerService {
   private static final int MAX_ENTRIES = 100_000;
 
-  /** A smaller sample may lack a source. A larger one is left alone, to spare the holders. */
+  /** A smaller sample gets all sources. A larger one gets only one, to spare the holders. */
   private static final int SMALL_SAMPLE = 8;
 
   private static final AskOptions TIMEOUT = AskOptions.within(Duration.ofSeconds(2));
@@ -83,8 +83,11 @@ public final class TrackerService {
     return ask(id, new BlobMessage.Announce(id, isComplete, self.endpoint().isDialable()))
         .map(
             sample -> {
-              boolean needsSources = !isComplete && sample.size() < SMALL_SAMPLE;
-              List<Peer> sources = needsSources ? catalog.knownSources(id) : List.of();
+              List<Peer> sources = isComplete ? List.of() : catalog.knownSources(id);
+              if (sample.size() >= SMALL_SAMPLE && !sources.isEmpty()) {
+                // The sample may consist of readers of other ranges.
+                sources = List.of(sources.get(node.world().random().nextInt(sources.size())));
+              }
               return Stream.concat(sample.stream(), sources.stream())
                   .filter(peer -> !peer.isClient() && !peer.id().equals(self.id()))
                   .distinct()

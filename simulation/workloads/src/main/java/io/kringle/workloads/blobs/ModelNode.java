@@ -88,6 +88,7 @@ final class ModelNode implements SwarmHost {
         (blob, copy) -> {
           if (!copy.failed) {
             swarms.open(blob, copy.pieces(), Manifest.pieceSizeFor(copy.length), copy.verified);
+            swarms.want(blob, 0, copy.pieces());
           }
         });
   }

@@ -32,11 +32,18 @@ final class PeerFinder {
     this.swarm = swarm;
   }
 
-  /** Announces at once, because the blob is new here or has become complete or incomplete. */
+  /** Announces at once, because the blob is new here, or its download has begun or ended. */
   void restart() {
     stop();
-    announce();
-    announceLater(new BackOff(FIRST_RETRY, MAX_RETRY, node.host.random()));
+    if (isTakingPart()) {
+      announce();
+      announceLater(new BackOff(FIRST_RETRY, MAX_RETRY, node.host.random()));
+    }
+  }
+
+  /** A node that has only the ranges that it has read would be a poor peer for others. */
+  private boolean isTakingPart() {
+    return swarm.isComplete() || swarm.isDownloading();
   }
 
   void stop() {
@@ -54,6 +61,9 @@ final class PeerFinder {
         node.host.after(
             delay,
             () -> {
+              if (!isTakingPart()) {
+                return;
+              }
               if (swarm.isComplete()
                   || isStarving()
                   || swarm.links.size() < target()
@@ -94,7 +104,7 @@ final class PeerFinder {
     // it filled all slots, the earliest nodes would form a clique with few links to the others.
     int wanted = samples == 1 ? (target() + 1) / 2 : target();
     int goal = swarm.isComplete() ? Math.min(LINKS_OF_SOURCE, wanted) : wanted;
-    while (swarm.links.size() < goal && !candidates.isEmpty()) {
+    while (swarm.links.size() < goal && !candidates.isEmpty() && isTakingPart()) {
       node.dial(swarm, candidates.removeFirst());
     }
   }
@@ -104,6 +114,6 @@ final class PeerFinder {
   }
 
   private boolean isStarving() {
-    return !swarm.isComplete() && node.host.now() - swarm.progressNanos() > Swarm.GRACE.toNanos();
+    return swarm.isDownloading() && node.host.now() - swarm.progressNanos() > Swarm.GRACE.toNanos();
   }
 }

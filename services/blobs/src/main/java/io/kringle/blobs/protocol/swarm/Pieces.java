@@ -19,7 +19,10 @@ final class Pieces {
   /** The pieces with a download that is not overdue. There is at most one for each piece. */
   final BitSet requested = new BitSet();
 
-  /** The pieces that readers wait for. */
+  /** The pieces that are downloaded if they are missing. */
+  final BitSet wanted = new BitSet();
+
+  /** The wanted pieces that readers wait for. */
   final BitSet urgent = new BitSet();
 
   /** For each piece, the number of connected peers that have it or are being sent it. */
@@ -57,6 +60,17 @@ final class Pieces {
 
   int missing() {
     return missing;
+  }
+
+  boolean lacksWanted() {
+    for (int piece = verified.nextClearBit(0);
+        piece < count;
+        piece = verified.nextClearBit(piece + 1)) {
+      if (wanted.get(piece)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Adds or removes a verified piece, and returns whether that changed anything. */
@@ -114,6 +128,7 @@ final class Pieces {
   int choose(BitSet itsPieces, int suggestion, RandomGenerator random) {
     candidates.clear();
     candidates.or(itsPieces);
+    candidates.and(wanted);
     candidates.andNot(verified);
     candidates.andNot(requested);
     if (candidates.intersects(urgent)) {

@@ -62,6 +62,30 @@ final class Swarm {
     return pieces.missing() == 0;
   }
 
+  boolean isDownloading() {
+    return pieces.lacksWanted();
+  }
+
+  /** Adds the pieces from {@code from} to {@code to}, exclusive, to the download. */
+  void want(int from, int to) {
+    if (pieces.wanted.nextClearBit(from) >= to) {
+      return;
+    }
+    boolean wasDownloading = isDownloading();
+    pieces.wanted.set(from, to);
+    if (!wasDownloading && isDownloading()) {
+      beginDownload();
+    }
+    links.forEach(Link::invite);
+  }
+
+  private void beginDownload() {
+    progressNanos = node.host.now();
+    stallReportedNanos = progressNanos;
+    node.activate(this);
+    finder.restart();
+  }
+
   /** Returns when the last piece arrived, or the download began. */
   long progressNanos() {
     return progressNanos;
@@ -93,9 +117,7 @@ final class Swarm {
       closeLinks();
       arrivals.clear();
       pieces.setVerified(piece, false);
-      progressNanos = node.host.now();
-      stallReportedNanos = progressNanos;
-      finder.restart();
+      beginDownload();
     }
   }
 
@@ -181,7 +203,7 @@ final class Swarm {
   void tick() {
     List.copyOf(links).forEach(Link::tick);
     long now = node.host.now();
-    if (!isComplete()
+    if (isDownloading()
         && now - stallReportedNanos >= node.config.stallTimeout().toNanos()
         && links.stream().noneMatch(Link::isReceivingPiece)) {
       stallReportedNanos = now;

@@ -48,7 +48,7 @@ public final class Swarms {
   private final Id self;
   private final Map<BlobId, Swarm> swarms = new LinkedHashMap<>();
 
-  /** Includes every swarm that is incomplete or has links. The others cost no periodic work. */
+  /** Includes every swarm that is downloading or has links. The others cost no periodic work. */
   private final Set<Swarm> active = new LinkedHashSet<>();
 
   /** The swarms that may have a peer to upload to, in the order of their turns. */
@@ -70,8 +70,8 @@ public final class Swarms {
   }
 
   /**
-   * Starts to announce and serve a blob, and to download its missing pieces. Does nothing if the
-   * blob is open.
+   * Starts to serve a blob, and to announce it if it is complete. Does nothing if the blob is open.
+   * No piece is downloaded until it is {@linkplain #want wanted}.
    *
    * @param pieceSize the size of a piece in bytes
    * @param verified the pieces that are verified and stored; copied
@@ -82,9 +82,6 @@ public final class Swarms {
       Swarm swarm =
           new Swarm(this, blob, new Pieces(pieceCount, verified, host.random()), pieceSize);
       swarms.put(blob, swarm);
-      if (!swarm.isComplete()) {
-        activate(swarm);
-      }
       swarm.finder.restart();
     }
   }
@@ -121,8 +118,16 @@ public final class Swarms {
     schedule();
   }
 
+  /** Downloads those of the pieces from {@code from} to {@code to}, exclusive, that are missing. */
+  public void want(BlobId blob, int from, int to) {
+    find(blob)
+        .filter(swarm -> swarm.pieces.exists(from) && from < to)
+        .ifPresent(swarm -> swarm.want(from, Math.min(to, swarm.pieces.count)));
+  }
+
   /** Fetches the pieces from {@code from} to {@code to}, exclusive, before all others, in order. */
   public void prioritize(BlobId blob, int from, int to) {
+    want(blob, from, to);
     find(blob)
         .map(swarm -> swarm.pieces)
         .filter(pieces -> pieces.exists(from) && from < to)
@@ -136,8 +141,8 @@ public final class Swarms {
   public void pieceLost(BlobId blob, int piece) {
     Swarm swarm = swarms.get(blob);
     if (swarm != null) {
+      want(blob, piece, piece + 1);
       swarm.lose(piece);
-      activate(swarm);
       schedule();
     }
   }
@@ -271,7 +276,7 @@ public final class Swarms {
     }
   }
 
-  private void activate(Swarm swarm) {
+  void activate(Swarm swarm) {
     if (active.add(swarm) && active.size() == 1) {
       tick.cancel();
       tick = host.after(TICK, this::tick);
@@ -280,7 +285,7 @@ public final class Swarms {
 
   private void tick() {
     List.copyOf(active).forEach(Swarm::tick);
-    active.removeIf(swarm -> swarm.isComplete() && swarm.links.isEmpty());
+    active.removeIf(swarm -> !swarm.isDownloading() && swarm.links.isEmpty());
     if (!active.isEmpty()) {
       tick = host.after(TICK, this::tick);
     }

@@ -18,7 +18,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -354,10 +353,15 @@ public final class BlobFile {
     present.failReaders(reason);
   }
 
-  /** Reserves space for the missing pieces, until the last hold is closed. */
-  void reserveMissing() {
-    reservation.growTo(manifest.length() - presentBytes());
+  /** Reserves space for missing pieces, until the last hold is closed. */
+  void reserveMissing(long maxBytes) {
+    reservation.growTo(Math.min(maxBytes, manifest.length() - presentBytes()));
     failReaders(null);
+  }
+
+  /** Returns the size that the copy will have when its running downloads end. */
+  long expectedBytes() {
+    return Math.min(manifest.length(), presentBytes() + reservation.remaining());
   }
 
   synchronized Hold hold() {
@@ -365,10 +369,6 @@ public final class BlobFile {
     holds++;
     touch();
     return new Hold();
-  }
-
-  synchronized Optional<Hold> tryHold() {
-    return exists() ? Optional.of(hold()) : Optional.empty();
   }
 
   /** Marks a blob as in use, which exempts it from eviction, but not from deletion. */

@@ -189,7 +189,12 @@ public final class BlobStore implements AutoCloseable {
    * pieces while the copy is held. Blocks. Fails with {@code NO_SPACE}.
    */
   public BlobFile.Hold create(Manifest manifest) {
-    return findOrCreate(manifest, BlobFile::reserveMissing);
+    return create(manifest, manifest.length());
+  }
+
+  /** Like {@link #create(Manifest)}, for a download of at most {@code maxBytes}. */
+  public BlobFile.Hold create(Manifest manifest, long maxBytes) {
+    return findOrCreate(manifest, file -> file.reserveMissing(maxBytes));
   }
 
   private synchronized BlobFile.Hold findOrCreate(Manifest manifest, Consumer<BlobFile> prepare) {
@@ -224,11 +229,6 @@ public final class BlobStore implements AutoCloseable {
   /** Returns this node's copy of a blob, without blocking. */
   public Optional<BlobFile> find(BlobId id) {
     return Optional.ofNullable(files.get(id)).filter(BlobFile::exists);
-  }
-
-  /** Marks this node's copy of a blob as in use, without blocking. */
-  public Optional<BlobFile.Hold> hold(BlobId id) {
-    return find(id).flatMap(BlobFile::tryHold);
   }
 
   /** Returns all copies in the order of their ids, without blocking. */
@@ -313,14 +313,11 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
-  /** Enforces the quota. A copy that is held counts with its full length. */
+  /** Enforces the quota. A copy that is held counts with the pieces that it awaits. */
   synchronized void trim() {
     trimQueued.set(false);
     long used =
-        files.values().stream()
-            .filter(BlobFile::isCache)
-            .mapToLong(file -> file.isEvictable() ? file.presentBytes() : file.manifest().length())
-            .sum();
+        files.values().stream().filter(BlobFile::isCache).mapToLong(BlobFile::expectedBytes).sum();
     if (used > cacheBytes) {
       evictOldest(used - cacheBytes);
     }

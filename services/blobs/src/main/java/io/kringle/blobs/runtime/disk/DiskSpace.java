@@ -95,6 +95,12 @@ final class DiskSpace {
       }
     }
 
+    long remaining() {
+      synchronized (DiskSpace.this) {
+        return remaining;
+      }
+    }
+
     /** Records that the file system now accounts for these bytes. */
     void written(long bytes) {
       synchronized (DiskSpace.this) {

@@ -57,7 +57,7 @@ public interface BlobEngine {
    */
   CompletionStage<Void> copyTo(Manifest manifest, Path target, LongConsumer progress);
 
-  /** Starts to download a blob, and opens a range that lies within it. */
+  /** Opens a range that lies within a blob, and starts to download the pieces of that range. */
   CompletionStage<InputStream> read(Manifest manifest, long offset, long length);
 
   /** Deletes a copy whatever its marks, unless it is absent or an {@link Upload} of it is open. */

@@ -15,8 +15,8 @@ public interface BlobTracker {
    * Announces this node to the owner of the blob's id.
    *
    * @param isComplete whether this node has all pieces
-   * @return a sample of the other peers. If the tracker knows few peers or is unreachable, the
-   *     sources that the catalog has named are added, so an idle holder need not announce itself
+   * @return a sample of the other peers. It ends with sources that the catalog has named, so an
+   *     idle holder need not announce itself
    */
   CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete);
 

@@ -186,14 +186,23 @@ public final class SwarmEngine implements BlobEngine {
     }
   }
 
-  /** Creates or resumes a copy, and holds it until the stage of {@code work} completes. */
   private <T> CompletionStage<T> holding(
       Manifest manifest, Function<BlobFile, CompletionStage<T>> work) {
+    return holding(manifest, manifest.length(), work);
+  }
+
+  /**
+   * Creates or resumes a copy, and holds it until the stage of {@code work} completes.
+   *
+   * @param maxBytes the most that the work downloads
+   */
+  private <T> CompletionStage<T> holding(
+      Manifest manifest, long maxBytes, Function<BlobFile, CompletionStage<T>> work) {
     return threads
         .run(
             threads.changes,
             () -> {
-              Hold hold = store().create(manifest);
+              Hold hold = store().create(manifest, maxBytes);
               return completedFuture(hold.file())
                   .thenCompose(work)
                   .whenComplete((result, failure) -> hold.close());
@@ -262,18 +271,22 @@ public final class SwarmEngine implements BlobEngine {
   @Override
   public CompletionStage<InputStream> read(Manifest manifest, long offset, long length) {
     int size = manifest.pieceSize();
-    int end = (int) Math.min(manifest.pieces(), (offset + length + size - 1) / size);
+    int first = (int) (offset / size);
+    int end = length == 0 ? first : (int) ((offset + length + size - 1) / size);
     return holding(
         manifest,
+        (long) (end - first) * size,
         file -> {
           InputStream range =
               file.read(
                   offset, length, config.stallTimeout(), piece -> readAhead(manifest, piece, end));
           if (!file.isComplete()) {
-            readAhead(manifest, (int) (offset / size), end);
-            store()
-                .hold(manifest.id())
-                .ifPresent(hold -> download(file).whenComplete((done, failure) -> hold.close()));
+            readAhead(manifest, first, end);
+            if (end - first == manifest.pieces()) {
+              download(file);
+            } else {
+              inSwarm(loop -> loop.want(manifest.id(), first, end));
+            }
           }
           return completedFuture(range);
         });

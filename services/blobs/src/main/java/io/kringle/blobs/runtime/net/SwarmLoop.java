@@ -100,6 +100,7 @@ final class SwarmLoop implements SwarmHost {
     } else {
       traffic.counters.downloads.add(blob.downloads.isEmpty() ? 1 : 0);
       blob.downloads.add(done);
+      swarms.want(id, 0, file.manifest().pieces());
     }
   }
 
@@ -138,6 +139,12 @@ final class SwarmLoop implements SwarmHost {
     if (isWanted.getAsBoolean() && open(id) != null) {
       announce(id, true);
       after(delays.next(), () -> push(id, isWanted, delays));
+    }
+  }
+
+  void want(BlobId id, int from, int toExclusive) {
+    if (open(id) != null) {
+      swarms.want(id, from, toExclusive);
     }
   }
 

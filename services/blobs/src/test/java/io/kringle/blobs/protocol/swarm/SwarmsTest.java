@@ -34,6 +34,7 @@ final class SwarmsTest {
 
   private void open(BlobId blob, BitSet verified) {
     host.swarms.open(blob, PIECES, 1 << 20, verified);
+    host.swarms.want(blob, 0, PIECES);
   }
 
   @Test

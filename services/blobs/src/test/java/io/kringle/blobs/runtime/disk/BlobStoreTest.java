@@ -116,8 +116,8 @@ class BlobStoreTest extends DiskFixture {
     files.get(1).keep(Purpose.PINNED, true);
     restart(3 * PIECE, 0);
     List<BlobId> ids = files.stream().map(file -> file.manifest().id()).toList();
-    BlobFile.Hold held = store.hold(ids.get(2)).orElseThrow();
-    store.hold(ids.get(4)).orElseThrow().close();
+    BlobFile.Hold held = store.find(ids.get(2)).orElseThrow().hold();
+    store.find(ids.get(4)).orElseThrow().hold().close();
     assertThat(store.find(ids.get(3)).orElseThrow().serve(0)).isTrue();
 
     put(content(5, PIECE));

@@ -190,6 +190,24 @@ class SwarmEngineTest {
   }
 
   @Test
+  void aRangeReadFetchesAndCachesOnlyItsPieces() throws IOException {
+    Manifest blob = put(announced(UNLIMITED), 200 * PIECE);
+    Duration day = Duration.ofDays(1);
+    EngineNode reader = node(new BlobsConfig(1, 20 * PIECE, 0, 0, EngineNode.TIMEOUT, day));
+
+    for (int offset : List.of(150 * PIECE + 9, 5, 8 * PIECE - 1, 7)) {
+      try (InputStream range = await(reader.engine.read(blob, offset, 4096))) {
+        assertThat(range.readAllBytes())
+            .isEqualTo(Arrays.copyOfRange(content, offset, offset + 4096));
+      }
+    }
+
+    assertThat(await(reader.engine.find(blob.id())).orElseThrow().pieces().stream())
+        .containsExactly(0, 7, 8, 150);
+    assertGets(reader, blob);
+  }
+
+  @Test
   void anEmptyBlobNeedsNoPeer() {
     Manifest blob = put(node(UNLIMITED), 0);
     EngineNode other = node(UNLIMITED);
