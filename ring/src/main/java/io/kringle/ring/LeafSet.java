@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  */
 public final class LeafSet {
   private static final Comparator<Peer> BY_ID = Comparator.comparing(Peer::id);
+  private static final int SECTOR_NODES = 16;
 
   private final Peer self;
   private final int perSide;
@@ -239,6 +241,21 @@ public final class LeafSet {
   /** Returns the fraction of the circle between the first and the last leaf; 0 without leaves. */
   public double span() {
     return last.minus(first).fraction();
+  }
+
+  /**
+   * Divides the circle into equal sectors, starting at id 0, so that work on the whole ring can
+   * begin in several places at once. Judging by the density of the leaves, each sector has at least
+   * {@value #SECTOR_NODES} nodes, so a small ring is one sector.
+   */
+  public List<Arc> sectors(int maxCount) {
+    double nodes = peers.size() <= perSide ? 0 : peers.size() / span();
+    int count = (int) Math.max(1, Math.min(maxCount, nodes / SECTOR_NODES));
+    long size = Long.divideUnsigned(-1, count);
+    return IntStream.range(0, count)
+        .mapToObj(
+            i -> new Arc(Id.fromWords(i * size, 0, 0), Id.fromWords((i + 1) % count * size, 0, 0)))
+        .toList();
   }
 
   /**

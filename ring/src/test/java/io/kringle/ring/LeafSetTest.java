@@ -48,6 +48,11 @@ class LeafSetTest {
   }
 
   @Property
+  void sectorsCoverEachIdOnce(@ForAll("rings") List<Id> ring, @ForAll("ids") Id id) {
+    assertThat(of(ring).sectors(7)).filteredOn(sector -> sector.contains(id)).hasSize(1);
+  }
+
+  @Property
   void holdsNearestPeersOnEachSideInOrder(@ForAll("rings") List<Id> ring) {
     LeafSet leaves = of(ring);
     assertThat(leaves.clockwise()).isEqualTo(walk(ring, 1));

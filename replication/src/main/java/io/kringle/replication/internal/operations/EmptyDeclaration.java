@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.common.Callbacks;
+import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
@@ -8,7 +8,6 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.messages.BackupMessage;
-import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.ring.Arc;
@@ -61,16 +60,18 @@ final class EmptyDeclaration {
             .map(arc -> arc.arc().from())
             .distinct()
             .toList();
-    // One arc that remembers is enough, so a failure is no reason to leave the range unusable.
-    Callbacks.<Id, Result<ClientMessage.Reply>>gather(
-        starts,
-        (at, answered) ->
-            client.execute(
-                at,
-                new BackupMessage.TakeStep(at, plan.get(), RestoreMark.Step.RESERVE),
-                TIMEOUT,
-                answered),
-        results -> create(plan.get()));
+    Async.all(starts, RingBackups.CONCURRENCY, at -> reserve(at, plan.get()))
+        .start(results -> create(plan.get()));
+  }
+
+  /** One arc that remembers is enough, so a failure is no reason to leave the range unusable. */
+  private Async<Id> reserve(Id at, RestorePlan plan) {
+    return answered ->
+        client.execute(
+            at,
+            new BackupMessage.TakeStep(at, plan, RestoreMark.Step.RESERVE),
+            TIMEOUT,
+            result -> answered.accept(Result.ok(at)));
   }
 
   private static Optional<RestorePlan> planAfter(Epochs known) {

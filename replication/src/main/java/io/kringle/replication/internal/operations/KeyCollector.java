@@ -19,23 +19,33 @@ final class KeyCollector {
   /** The maximum size of the keys and values of a page. */
   private static final int MAX_BYTES = 4 << 20;
 
+  /** The timeout starts again after this many requests, as a large ring needs more time. */
+  private static final int REQUESTS_PER_TIMEOUT = 250;
+
+  /** Ends a scan whose leaders keep reporting tiny arcs. */
+  private static final int MAX_REQUESTS = 100_000;
+
   private final OperationClient client;
   private final KeyScan scan;
   private final ScanRounds rounds;
+  private final Duration timeout;
   private final long lateAt;
   private final Consumer<Result<KeyScan.Page>> done;
   private final TreeMap<String, KeyScan.Listed> found = new TreeMap<>(KeyScan.ORDER);
   private long bytes;
+  private long deadline;
+  private int requests;
 
   /** The lowest key that was dropped because the page was full. */
   private Optional<String> cut = Optional.empty();
 
   KeyCollector(
       OperationClient client, KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
-    long deadline = client.node.deadline(timeout);
+    this.deadline = client.node.deadline(timeout);
+    this.timeout = timeout;
     this.client = client;
     this.scan = scan;
-    this.rounds = new ScanRounds(client, scan, false, () -> deadline, this::take);
+    this.rounds = new ScanRounds(client, scan, false, this::nextDeadline, this::take);
     this.lateAt = client.node.deadline(timeout.dividedBy(2));
     this.done = done;
   }
@@ -47,6 +57,13 @@ final class KeyCollector {
     }
     rounds.run(
         this::mayPrecedeEnd, this::roundEnded, failure -> done.accept(Result.failed(failure)));
+  }
+
+  private long nextDeadline() {
+    if (++requests % REQUESTS_PER_TIMEOUT == 0 && requests < MAX_REQUESTS) {
+      deadline = client.node.deadline(timeout);
+    }
+    return deadline;
   }
 
   /** Whether a key could still be part of this page. */

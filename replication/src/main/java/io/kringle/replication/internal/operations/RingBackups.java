@@ -2,6 +2,7 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
@@ -33,6 +34,9 @@ import java.util.function.Consumer;
 /** Sends the requests of backups and restores to the leaders of the arcs. It keeps no state. */
 public final class RingBackups implements Backups {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The maximum number of arcs that take a step at the same time. */
+  static final int CONCURRENCY = 32;
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -204,28 +208,39 @@ public final class RingBackups implements Backups {
         verified -> verified.proceed(done, any -> walk(plan, Step.FINISH, done)));
   }
 
-  /** Applies a step to every arc, and reports whether the restore is finished at any of them. */
+  /**
+   * Applies a step to every arc, and reports whether the restore is finished at any of them. Even
+   * after a failure it waits for all sectors, so that the next step cannot overtake this one.
+   */
   private void walk(RestorePlan plan, Step step, Consumer<Result<Boolean>> done) {
-    walk(new BackupMessage.TakeStep(Id.ZERO, plan, step), false, done);
+    Callbacks.<Arc, Result<Boolean>>gather(
+        node.ring.leafSet().sectors(CONCURRENCY),
+        (sector, walked) ->
+            walk(new BackupMessage.TakeStep(sector.from(), plan, step), sector.to(), false, walked),
+        results -> done.accept(Result.all(results).map(finished -> finished.contains(true))));
   }
 
   private void walk(
-      BackupMessage.TakeStep request, boolean wasAnyFinished, Consumer<Result<Boolean>> done) {
+      BackupMessage.TakeStep request,
+      Id end,
+      boolean wasAnyFinished,
+      Consumer<Result<Boolean>> done) {
     ask(
         request.at(),
         request,
         BackupMessage.StepTaken.class,
         done,
         taken -> {
-          Id next = BackupSnapshots.remainder(taken.range(), request.at(), Id.ZERO).to();
+          Id next = BackupSnapshots.remainder(taken.range(), request.at(), end).to();
           boolean isAnyFinished = wasAnyFinished || taken.isFinished();
           if (taken.isPartial()) {
-            walk(request, wasAnyFinished, done);
-          } else if (next.equals(Id.ZERO)) {
+            walk(request, end, wasAnyFinished, done);
+          } else if (next.equals(end)) {
             done.accept(Result.ok(isAnyFinished));
           } else {
             walk(
                 new BackupMessage.TakeStep(next, request.plan(), request.step()),
+                end,
                 isAnyFinished,
                 done);
           }

@@ -23,9 +23,12 @@ import java.util.function.Predicate;
  *
  * <p>Invariant: each pair of id and key is either reported, or in exactly one part. The parts only
  * approximate the arcs: a reply says which ids it covers, so splits and merges lose nothing.
+ *
+ * <p>A reply reveals only where the next arc begins. So a large ring is divided into sectors, whose
+ * arcs are found concurrently.
  */
 final class ScanRounds {
-  private static final int MAX_CONCURRENCY = 16;
+  private static final int MAX_CONCURRENCY = 32;
 
   private static final Failure UNEXPECTED =
       Failure.of(Failure.Kind.REFUSED, "unexpected reply from the leader to a scan");
@@ -67,7 +70,8 @@ final class ScanRounds {
     this.deadline = deadline;
     this.each = each;
 
-    TreeSet<Id> borders = new TreeSet<>(List.of(Id.ZERO));
+    TreeSet<Id> borders = new TreeSet<>();
+    client.node.ring.leafSet().sectors(MAX_CONCURRENCY).forEach(part -> borders.add(part.from()));
     scan.skipped().forEach(range -> borders.addAll(List.of(range.from(), range.to())));
     for (Id from : borders) {
       if (scan.skipped().stream().noneMatch(range -> range.contains(from))) {

@@ -11,6 +11,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -31,8 +32,8 @@ public final class CachesLayer implements Layer {
   /** Outlasts the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The number of shards that are cleared at a time. Divides the number of shards. */
-  private static final int CLEAR_CONCURRENCY = 32;
+  /** The number of shards that are asked at a time. Divides the number of shards. */
+  private static final int CONCURRENCY = 32;
 
   private final ServiceHost host;
   private final CacheServer server;
@@ -69,7 +70,7 @@ public final class CachesLayer implements Layer {
   /** Removes all entries of a cache, and counts them. */
   public void clear(String cache, Consumer<Result<Long>> done) {
     Callbacks.<Integer, Result<Long>>gather(
-        IntStream.range(0, CLEAR_CONCURRENCY).boxed().toList(),
+        IntStream.range(0, CONCURRENCY).boxed().toList(),
         (first, counted) -> clear(new CacheMessage.Clear(cache, ""), first, 0, counted),
         counts -> done.accept(Result.all(counts).map(all -> all.stream().reduce(0L, Long::sum))));
   }
@@ -83,34 +84,45 @@ public final class CachesLayer implements Layer {
         removed ->
             clear(
                 new CacheMessage.Clear(page.cache(), removed.last().orElse("")),
-                removed.last().isPresent() ? shard : shard + CLEAR_CONCURRENCY,
+                removed.last().isPresent() ? shard : shard + CONCURRENCY,
                 count + removed.count(),
                 done);
     client.call(CacheLayout.SHARDS.get(shard), page, TIMEOUT, result -> result.proceed(done, next));
   }
 
-  /** Asks the leader of each arc once. */
+  /** Asks the leader of each arc that has a shard, in several sectors of the ring at once. */
   public void list(CacheMessage.Describe query, Consumer<Result<List<CacheStatus>>> done) {
-    list(query, new TreeSet<>(), new CacheListing(), done);
+    Set<Integer> covered = new TreeSet<>();
+    CacheListing listing = new CacheListing();
+    Callbacks.<Arc, Result<Arc>>gather(
+        host.ring().leafSet().sectors(CONCURRENCY),
+        (sector, listed) -> list(query, sector, covered, listing, listed),
+        sectors -> done.accept(Result.all(sectors).map(all -> listing.caches())));
   }
 
   private void list(
       CacheMessage.Describe query,
+      Arc sector,
       Set<Integer> covered,
       CacheListing listing,
-      Consumer<Result<List<CacheStatus>>> done) {
+      Consumer<Result<Arc>> done) {
     OptionalInt missing =
-        IntStream.range(0, CacheKey.SHARDS).filter(shard -> !covered.contains(shard)).findFirst();
+        IntStream.range(0, CacheKey.SHARDS)
+            .filter(shard -> !covered.contains(shard))
+            .filter(shard -> sector.contains(CacheLayout.SHARDS.get(shard)))
+            .findFirst();
     if (missing.isEmpty()) {
-      done.accept(Result.ok(listing.caches()));
+      done.accept(Result.ok(sector));
       return;
     }
     Consumer<CacheMessage.Description> next =
         arc -> {
-          covered.add(missing.getAsInt());
-          covered.addAll(arc.shards());
-          listing.add(arc.caches());
-          list(query, covered, listing, done);
+          // An arc that spans two sectors may have been asked for both.
+          if (covered.add(missing.getAsInt())) {
+            covered.addAll(arc.shards());
+            listing.add(arc.caches());
+          }
+          list(query, sector, covered, listing, done);
         };
     Id shard = CacheLayout.SHARDS.get(missing.getAsInt());
     client.call(shard, query, TIMEOUT, result -> result.proceed(done, next));
