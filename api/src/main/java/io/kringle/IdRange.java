@@ -1,9 +1,14 @@
 package io.kringle;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -18,6 +23,8 @@ import java.util.regex.Pattern;
 public record IdRange(String from, String to) {
 
   private static final int BRIEF_DIGITS = 8;
+  private static final String BELOW_ALL = "";
+  private static final String ABOVE_ALL = "g";
   private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{40}");
 
   /**
@@ -58,14 +65,32 @@ public record IdRange(String from, String to) {
       return List.of(new IdRange("0".repeat(40), "0".repeat(40)));
     }
     TreeSet<String> starts = new TreeSet<>(ranges.stream().map(IdRange::from).toList());
+    NavigableMap<String, String> reach = reach(ranges);
     return ranges.stream()
         .map(IdRange::to)
         .distinct()
         .sorted()
-        .filter(end -> ranges.stream().noneMatch(range -> range.contains(end)))
+        .filter(end -> reach.floorEntry(end).getValue().compareTo(end) <= 0)
         .map(
             end -> new IdRange(end, Objects.requireNonNullElse(starts.higher(end), starts.first())))
         .toList();
+  }
+
+  /** Maps each start to the farthest end of the ranges that start there or earlier. */
+  private static NavigableMap<String, String> reach(List<IdRange> ranges) {
+    BinaryOperator<String> farther = BinaryOperator.maxBy(Comparator.naturalOrder());
+    NavigableMap<String, String> reach = new TreeMap<>();
+    for (IdRange range : ranges) {
+      boolean wraps = range.from.compareTo(range.to) >= 0;
+      reach.merge(range.from, wraps ? ABOVE_ALL : range.to, farther);
+      reach.merge(BELOW_ALL, wraps ? range.to : BELOW_ALL, farther);
+    }
+    String farthest = BELOW_ALL;
+    for (Map.Entry<String, String> entry : reach.entrySet()) {
+      farthest = farther.apply(farthest, entry.getValue());
+      entry.setValue(farthest);
+    }
+    return reach;
   }
 
   private static String normalize(String id) {

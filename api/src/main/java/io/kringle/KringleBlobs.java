@@ -80,18 +80,24 @@ public interface KringleBlobs {
   KringleFuture<InputStream> read(String blob, long offset, long length);
 
   /**
-   * Makes every node of the ring download a blob, and returns the result of each node. It reaches
-   * at most {@link KringleMembers#MAX_MEMBERS} nodes.
+   * Makes every node of the ring download a blob, and returns the result of each node. Fails with
+   * {@code UNAVAILABLE} if not all nodes can be listed.
    */
   KringleFuture<List<BlobDelivery>> distribute(String blob);
 
-  /** Makes every node with a {@linkplain RingMember#tags tag} download a blob. */
+  /**
+   * Makes every node with a {@linkplain RingMember#tags tag} download a blob. A node that does not
+   * respond, and whose tags are unknown, is among the results too.
+   */
   KringleFuture<List<BlobDelivery>> distribute(String blob, String tag);
 
   /** Returns the description of a blob, without asking the nodes that store it. */
   KringleFuture<BlobInfo> info(String blob);
 
-  /** Returns the description of a blob, and the pieces that each node has. */
+  /**
+   * Returns the description of a blob, and the pieces on its holders and on a sample of the nodes
+   * that cache it.
+   */
   KringleFuture<BlobStatus> stat(String blob);
 
   /**

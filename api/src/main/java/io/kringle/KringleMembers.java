@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -20,8 +21,12 @@ import java.util.function.Consumer;
  */
 public interface KringleMembers {
 
-  /** The maximum number of members that are listed or reported to a listener. */
-  int MAX_MEMBERS = 1_000;
+  /**
+   * The maximum number of members that a node keeps in memory. In a larger ring, lists are
+   * {@linkplain MemberList#partial partial}, and a node with listeners has a {@linkplain Health
+   * warning}.
+   */
+  int MAX_MEMBERS = 20_000;
 
   /** The maximum number of clients that are listed. */
   int MAX_CLIENTS = 65_536;
@@ -38,9 +43,26 @@ public interface KringleMembers {
    * Lists the members by sending one request to each of them. A member that does not respond within
    * a second is listed as {@code STOPPED} or {@code UNREACHABLE}, until the ring has replaced it.
    *
-   * @param timeout positive; when it expires, the result is {@linkplain MemberList#partial partial}
+   * @param timeout positive; it starts again after each 250 responses. When it expires, the result
+   *     is {@linkplain MemberList#partial partial}
    */
   KringleFuture<MemberList> list(Duration timeout);
+
+  /** Returns a page like {@link #page(Optional, int, Duration)}, with a timeout of 10 seconds. */
+  default KringleFuture<MemberPage> page(Optional<String> after, int limit) {
+    return page(after, limit, Duration.ofSeconds(10));
+  }
+
+  /**
+   * Returns a page of the members, by ascending id. The first page {@linkplain #list(Duration)
+   * lists} all members. In a ring of more than 100, further pages come from that list for as long
+   * as its {@linkplain MemberList#pollInterval poll interval}. A cursor is valid on any node and at
+   * any time.
+   *
+   * @param after the {@link MemberPage#next} of the previous page; empty for the first page
+   * @param limit 1 to {@link MemberPage#MAX_LIMIT} members
+   */
+  KringleFuture<MemberPage> page(Optional<String> after, int limit, Duration timeout);
 
   /** Lists the clients like {@link #clients(Duration)}, with a timeout of 10 seconds. */
   default KringleFuture<ClientList> clients() {
@@ -50,9 +72,11 @@ public interface KringleMembers {
   /**
    * Lists the clients of the ring by asking each member for those that report to it. A client is
    * listed from its start until it is closed, or for at most 30 seconds after it has died. It may
-   * be missing for a few seconds after its member has stopped or failed.
+   * be missing for a few seconds after its member has stopped or failed. In a ring of more than 100
+   * members, the list may be as old as the {@linkplain MemberList#pollInterval poll interval}.
    *
-   * @param timeout positive; when it expires, the result is {@linkplain ClientList#partial partial}
+   * @param timeout positive, for each 250 members; when it expires, the result is {@linkplain
+   *     ClientList#partial partial}
    */
   KringleFuture<ClientList> clients(Duration timeout);
 
@@ -76,7 +100,7 @@ public interface KringleMembers {
    * <p>A state that lasts less than this delay may be missed, and a slow listener receives only the
    * latest state of each member. While a node has listeners, it sends at most two requests per
    * second in a stable ring of any size. Without listeners, it only asks each new neighbour for its
-   * name. In a ring of more than {@link #MAX_MEMBERS} nodes, listeners know only that many members.
+   * name.
    *
    * @param listener a {@linkplain Kringle handler}: it may block, and its calls are sequential
    * @return a registration that removes the listener when closed

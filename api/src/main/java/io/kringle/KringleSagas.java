@@ -49,7 +49,8 @@ public interface KringleSagas {
   /**
    * Returns the sorted names of the unfinished and retained sagas. Each node reports up to 200 of
    * the names that it leads; a name may be missing during an election. Fails with {@code
-   * UNAVAILABLE} if a key range has lost most of its replicas.
+   * UNAVAILABLE} if a key range has lost most of its replicas. In a ring of more than 100 nodes,
+   * the names may be as old as the {@linkplain MemberList#pollInterval poll interval}.
    */
   KringleFuture<List<String>> names();
 }

@@ -33,7 +33,9 @@ public interface KringleTasks {
 
   /**
    * Returns the status of every queue in the ring that has tasks or schedules, sorted by name.
-   * Fails with {@code UNAVAILABLE} if a key range has lost most of its replicas.
+   * Fails with {@code UNAVAILABLE} if a key range has lost most of its replicas. In a ring of more
+   * than 100 nodes, a new queue may be missing for the {@linkplain MemberList#pollInterval poll
+   * interval}.
    */
   KringleFuture<List<QueueStatus>> queues();
 }

@@ -1,6 +1,8 @@
 package io.kringle;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,8 +13,8 @@ import java.util.stream.Stream;
  * @param members all nodes in clockwise order, starting with the local node. Includes the nodes
  *     that did not respond but still have a place in the ring or in a replica group
  * @param reports the detailed report of each member that responded, in the same order
- * @param partial whether members may be missing, because the ring has more than 1 000 nodes, the
- *     timeout expired, or all clockwise neighbours of a node failed to respond
+ * @param partial whether members may be missing, because the timeout expired, all clockwise
+ *     neighbours of a node failed to respond, or the list has {@link KringleMembers#MAX_MEMBERS}
  */
 public record MemberList(List<RingMember> members, List<NodeInfo> reports, boolean partial) {
 
@@ -20,6 +22,24 @@ public record MemberList(List<RingMember> members, List<NodeInfo> reports, boole
   public MemberList {
     members = List.copyOf(members);
     reports = List.copyOf(reports);
+  }
+
+  /**
+   * Returns the least pause between repeated listings of a ring with this many members. It limits
+   * the caller to 50 requests per second, whatever the size of the ring.
+   */
+  public static Duration pollInterval(int members) {
+    return Duration.ofMillis(20L * members);
+  }
+
+  /**
+   * Returns a page of this list.
+   *
+   * @param after the {@link MemberPage#next} of the previous page; empty for the first page
+   * @param limit 1 to {@link MemberPage#MAX_LIMIT} members
+   */
+  public MemberPage page(Optional<String> after, int limit) {
+    return new MemberPage(this, after, limit);
   }
 
   /**
@@ -52,17 +72,20 @@ public record MemberList(List<RingMember> members, List<NodeInfo> reports, boole
   /**
    * Returns the sorted names of one {@linkplain NodeInfo#resources kind} in the whole ring.
    *
-   * @throws KringleException with {@code UNAVAILABLE} if a range has lost most of its replicas, so
-   *     that names would be missing
+   * @throws KringleException with {@code UNAVAILABLE} if most replicas of a range did not respond
+   *     or were not asked, so that names would be missing
    */
   public List<String> resources(String kind) {
     Set<String> responded = reports.stream().map(NodeInfo::id).collect(Collectors.toSet());
     List<IdRange> lost = outside(arcs().stream().filter(arc -> hasMajority(arc, responded)));
-    if (!partial && !lost.isEmpty()) {
+    if (!lost.isEmpty()) {
+      String reason =
+          partial
+              ? "not all nodes could be asked: retry, or"
+              : "the key range %s has lost most of its replicas:".formatted(lost.get(0).brief());
       throw new KringleException(
           KringleException.Kind.UNAVAILABLE,
-          "cannot list all %s, because the key range %s has lost most of its replicas: see 'kringle status'"
-              .formatted(kind, lost.get(0).brief()));
+          "cannot list all %s, because %s see 'kringle status'".formatted(kind, reason));
     }
     return reports.stream()
         .flatMap(node -> node.resources(kind).stream())

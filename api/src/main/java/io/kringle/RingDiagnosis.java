@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 
 /** Derives the health of a ring from the reports of its members. */
 final class RingDiagnosis {
+  /** The maximum number of nodes that one line names. */
+  private static final int MAX_NAMES = 10;
+
   private final MemberList ring;
   private final List<NodeInfo.Replica> arcs;
 
@@ -33,7 +36,11 @@ final class RingDiagnosis {
     problems.addAll(arcsThatAre("degraded"));
     problems.addAll(byMessage(Health::problems));
     if (ring.partial()) {
-      problems.add("nodes may be missing from this list, because some did not respond in time");
+      problems.add(
+          "nodes may be missing from this list, because "
+              + (ring.members().size() < KringleMembers.MAX_MEMBERS
+                  ? "some did not respond in time"
+                  : "it is limited to " + KringleMembers.MAX_MEMBERS + " nodes"));
     }
     List<String> risks = byMessage(Health::risks);
     risks.addAll(membersInTransition());
@@ -122,17 +129,24 @@ final class RingDiagnosis {
 
   /** Returns each message once, after the names of the nodes that report it. */
   private List<String> byMessage(Function<Health, List<String>> messages) {
-    Map<String, String> names = new LinkedHashMap<>();
+    Map<String, List<String>> names = new LinkedHashMap<>();
     for (NodeInfo node :
         ring.reports().stream()
             .sorted(Comparator.comparing(each -> each.member().name()))
             .toList()) {
       for (String message : messages.apply(node.vitals().health())) {
-        names.merge(message, node.member().name(), (some, more) -> some + ", " + more);
+        names.computeIfAbsent(message, first -> new ArrayList<>()).add(node.member().name());
       }
     }
     List<String> lines = new ArrayList<>();
-    names.forEach((message, nodes) -> lines.add(nodes + ": " + message));
+    names.forEach((message, nodes) -> lines.add(abbreviate(nodes) + ": " + message));
     return lines;
+  }
+
+  private static String abbreviate(List<String> names) {
+    int hidden = names.size() - MAX_NAMES;
+    return hidden <= 0
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MAX_NAMES)) + " and " + hidden + " more";
   }
 }

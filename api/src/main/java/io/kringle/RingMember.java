@@ -27,6 +27,9 @@ public record RingMember(
     String version,
     State state,
     String zone) {
+  /** The version of a member that has never responded to this node. */
+  public static final String UNKNOWN_VERSION = "unknown";
+
   /** Sorts and copies the tags. */
   public RingMember {
     tags = tags.stream().sorted().distinct().toList();

@@ -29,8 +29,10 @@ final class StatusRecordsTest {
   }
 
   @Test
-  void resourcesOfAnIncompleteRingAreListedOnlyIfTheListIsMarkedPartial() {
-    assertThat(new MemberList(List.of(), List.of(), true).resources("queues")).isEmpty();
+  void resourcesOfAnIncompleteRingAreNotListed() {
+    assertThatThrownBy(() -> new MemberList(List.of(), List.of(), true).resources("queues"))
+        .isInstanceOf(KringleException.class)
+        .hasMessageContaining("not all nodes could be asked");
     assertThatThrownBy(() -> new MemberList(List.of(), List.of(), false).resources("queues"))
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("cannot list all queues");

@@ -27,7 +27,7 @@ public final class ArcCommand implements Runnable {
           "List the arcs (key ranges) with their leader, replicas and health, and the gaps between"
               + " them.")
   void list(@Mixin ClientOptions node) {
-    RingJson.Ring ring = node.client().get(AdminPaths.NODES).read(RingJson.Ring.class);
+    RingJson.Ring ring = RingPages.read(node.client());
     ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));
     for (RingJson.Range gap : ring.gaps()) {
       node.print(

@@ -90,7 +90,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
     NodeClient client = node.singleClient();
     // The node explains why a range that matches no gap is refused.
     RingJson.Range range =
-        client.get(AdminPaths.NODES).read(RingJson.Ring.class).gaps().stream()
+        RingPages.read(client).gaps().stream()
             .filter(each -> each.from().startsWith(from) && each.to().startsWith(to))
             .findFirst()
             .orElse(new RingJson.Range(padded(from), padded(to), Optional.empty()));

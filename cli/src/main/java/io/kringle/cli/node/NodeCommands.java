@@ -33,7 +33,8 @@ public final class NodeCommands {
           "Show all nodes with their names, tags and the key ranges that they own, and all arcs"
               + " (replicated key ranges) with the nodes that store them.")
   static void ring(@Mixin ClientOptions node) {
-    node.print(node.client().get(AdminPaths.NODES), RingJson.Ring.class, RingDiagram::of);
+    RingJson.Ring ring = RingPages.read(node.client());
+    node.print(ring, RingDiagram.of(ring));
   }
 
   @Command(

@@ -38,6 +38,9 @@ import picocli.CommandLine.Option;
 public final class RebalanceCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** Allows for listing thousands of distant nodes. */
+  private static final Duration LISTING_TIME = Duration.ofMinutes(1);
+
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final MovedIds listed = new MovedIds();
 
@@ -104,7 +107,10 @@ public final class RebalanceCommand implements Callable<Integer> {
     while (isMoving(client, retries)) {
       Pause.of(POLL_INTERVAL);
     }
-    RingJson.Ring ring = retries.read(client.get(AdminPaths.NODES), RingJson.Ring.class);
+    RingJson.Ring ring =
+        RingPages.read(
+            client, page -> retries.read(page.waitLonger(LISTING_TIME), RingJson.Ring.class));
+    retries.pace(ring.total());
     if (ring.nodes().isEmpty()) {
       throw new TransientFailure("no member of the ring has responded");
     } else if (isMoving(client, retries)) {

@@ -1,12 +1,15 @@
 package io.kringle.cli.node;
 
 import io.kringle.DurationText;
+import io.kringle.MemberList;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Lets {@code rebalance} wait out faults, until a timeout has passed without progress. */
@@ -17,6 +20,7 @@ final class Retries {
   private final Consumer<String> progress;
   private long since = System.nanoTime();
   private boolean hasReachedNode;
+  private int members;
 
   /** A failure that may pass by itself. */
   static final class TransientFailure extends RuntimeException {
@@ -37,6 +41,11 @@ final class Retries {
     since = System.nanoTime();
   }
 
+  /** Adapts the pauses to the size of the ring, since each attempt asks all members. */
+  void pace(int ringSize) {
+    members = ringSize;
+  }
+
   /** Pauses before the next attempt, or ends the command if the timeout has passed. */
   void await(TransientFailure failure) throws InterruptedException {
     if (System.nanoTime() - since >= timeout.toNanos()) {
@@ -45,7 +54,7 @@ final class Retries {
               .formatted(DurationText.of(timeout), failure.getMessage()));
     }
     progress.accept("waiting: " + failure.getMessage());
-    Pause.of(RETRY_INTERVAL);
+    Pause.of(Collections.max(List.of(RETRY_INTERVAL, MemberList.pollInterval(members))));
   }
 
   /**

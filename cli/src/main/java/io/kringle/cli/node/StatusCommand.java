@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import io.kringle.MemberList;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
@@ -10,13 +11,16 @@ import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.ClientJson;
-import io.kringle.http.model.RingJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -26,7 +30,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows one line for each node of the ring, and then what is wrong. */
+/**
+ * Shows one line for each node of the ring, or a summary of a large ring, and then what is wrong.
+ */
 @Command(
     name = "status",
     description = {
@@ -40,6 +46,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** Keeps the text to about one screen; an outage causes a problem for each arc. */
   private static final int MAX_MESSAGES = 5;
+
+  /** A ring of more nodes is summarized. */
+  private static final int MAX_ROWS = 50;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -79,10 +88,12 @@ public final class StatusCommand implements Callable<Integer> {
   /** Returns the first status that is ok, or the one at the end of the wait. */
   private RingStatus awaitOk(NodeClient client) throws InterruptedException {
     long start = System.nanoTime();
+    int members = 0;
     while (true) {
       boolean isLast = wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
       try {
-        RingStatus status = RingStatus.of(client.get(AdminPaths.NODES).read(RingJson.Ring.class));
+        RingStatus status = RingStatus.of(RingPages.read(client));
+        members = status.nodes().size();
         if (isLast || status.exitCode() == Exit.DONE) {
           return status;
         }
@@ -96,8 +107,14 @@ public final class StatusCommand implements Callable<Integer> {
         progress(String.valueOf(failure.getMessage()));
         client.advance();
       }
-      Pause.of(POLL_INTERVAL);
+      Pause.of(pause(members, wait.minusNanos(System.nanoTime() - start)));
     }
+  }
+
+  /** Each attempt asks all members, so a large ring is asked less often. */
+  static Duration pause(int members, Duration left) {
+    Duration paced = Collections.min(List.of(MemberList.pollInterval(members), left));
+    return Collections.max(List.of(POLL_INTERVAL, paced));
   }
 
   private void progress(String reason) {
@@ -107,7 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  static String format(RingStatus status) {
+  private static TextTable table(List<RingStatus.Row> rows) {
     TextTable table =
         new TextTable(
             "NAME",
@@ -120,7 +137,7 @@ public final class StatusCommand implements Callable<Integer> {
             "DATA",
             "FREE",
             "CERT UNTIL");
-    for (RingStatus.Row row : status.nodes()) {
+    for (RingStatus.Row row : rows) {
       table.add(
           row.name(),
           row.endpoint(),
@@ -135,7 +152,45 @@ public final class StatusCommand implements Callable<Integer> {
               .map(time -> LocalDate.ofInstant(time, ZoneOffset.UTC).toString())
               .orElse(NONE));
     }
-    return table
+    return table;
+  }
+
+  /** Counts the nodes that are alike, and names only those that are not up. */
+  private static String summary(List<RingStatus.Row> rows) {
+    Map<List<String>, List<RingStatus.Row>> groups =
+        rows.stream()
+            .collect(
+                Collectors.groupingBy(
+                    row -> List.of(row.version(), row.state()),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    TextTable counts = new TextTable("NODES", "VERSION", "STATE", "ZONES", "DATA", "LEAST FREE");
+    groups.values().stream()
+        .sorted(Comparator.comparingInt(group -> -group.size()))
+        .limit(MAX_ROWS)
+        .forEach(
+            group ->
+                counts.add(
+                    group.size(),
+                    group.get(0).version(),
+                    group.get(0).state(),
+                    group.stream().map(RingStatus.Row::zone).distinct().count(),
+                    size(
+                        group.stream()
+                            .flatMapToLong(row -> row.storedBytes().stream())
+                            .reduce(Long::sum)),
+                    size(group.stream().flatMapToLong(row -> row.freeDiskBytes().stream()).min())));
+    List<RingStatus.Row> notUp = rows.stream().filter(row -> !row.state().equals("up")).toList();
+    return counts
+        + (notUp.isEmpty() ? "" : "\n\n" + table(notUp.stream().limit(MAX_ROWS).toList()))
+        + "\n"
+        + Plural.of(rows.size(), "node")
+        + ": see --json or 'kringle ring' for each";
+  }
+
+  static String format(RingStatus status) {
+    List<RingStatus.Row> rows = status.nodes();
+    return (rows.size() <= MAX_ROWS ? table(rows).toString() : summary(rows))
         + "\n\n"
         + status.clients().map(ClientsCommand::summary).orElse("")
         + lines("problem: ", status.problems())

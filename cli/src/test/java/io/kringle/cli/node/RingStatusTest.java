@@ -9,15 +9,76 @@ import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The diagnosis and the exit code follow the failures of a ring. */
 class RingStatusTest {
   private static RingStatus statusAfterAWhile(SimulatedRing<Kringle> ring) {
     ring.run(Duration.ofSeconds(20));
-    return RingStatus.of(
-        RingJson.Ring.of(ring.get(ring.node(0).members().list(), Duration.ofMinutes(1))));
+    return RingStatus.of(RingPages.join(after -> page(ring, after)));
+  }
+
+  private static RingJson.Ring page(SimulatedRing<Kringle> ring, Optional<String> after) {
+    return RingJson.Ring.of(ring.get(ring.node(0).members().page(after, 2), Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void aFailureBetweenTwoPagesIsNotOk() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      assertThat(statusAfterAWhile(ring).exitCode()).isEqualTo(Exit.DONE);
+
+      RingJson.Ring joined =
+          RingPages.join(
+              after -> {
+                after.ifPresent(second -> ring.crash(1));
+                return page(ring, after);
+              });
+
+      assertThat(RingStatus.of(joined).exitCode()).isEqualTo(Exit.FAILED);
+    }
+  }
+
+  @Test
+  void aLargeRingIsSummarizedAndOnlyItsMissingNodesAreNamed() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      ring.run(Duration.ofSeconds(20));
+      ring.crash(1);
+      RingStatus small = statusAfterAWhile(ring);
+      List<RingStatus.Row> rows = new ArrayList<>();
+      small
+          .nodes()
+          .forEach(
+              row -> rows.addAll(Collections.nCopies(row.state().equals("up") ? 600 : 1, row)));
+
+      String text =
+          StatusCommand.format(
+              new RingStatus(
+                  small.health(),
+                  rows,
+                  List.of(),
+                  List.of(),
+                  List.of(),
+                  List.of(),
+                  Optional.empty()));
+
+      assertThat(text)
+          .containsPattern("1200 +\\S+ +up ")
+          .containsPattern("unreachable +- +- +- +- +-")
+          .contains("degraded: 1201 nodes");
+      assertThat(text.lines()).hasSizeLessThan(15);
+    }
+  }
+
+  @Test
+  void waitingAsksALargeRingLessOftenButEndsOnTime() {
+    assertThat(StatusCommand.pause(3, Duration.ofMinutes(1))).hasMillis(500);
+    assertThat(StatusCommand.pause(2_000, Duration.ofMinutes(1))).hasSeconds(40);
+    assertThat(StatusCommand.pause(2_000, Duration.ofSeconds(7))).hasSeconds(7);
   }
 
   @Test

@@ -51,6 +51,8 @@ final class NodeRoutesTest {
     "HEAD, /v1/ring, 200",
     "POST, /v1/ring, 405",
     "GET, /v1/ring/nodes/x, 404",
+    "GET, /v1/ring/nodes?limit=1001, 400",
+    "GET, /v1/ring/nodes?after=x, 400",
     "GET, /v1/ring/clients?limit=0, 400",
     "GET, /v1/kv/a, 404",
     "GET, /v1/locate/%ff, 400",
@@ -68,6 +70,15 @@ final class NodeRoutesTest {
     assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asText()).isEqualTo("up");
     assertThat(get("/v1/locate/a%2Fb").path("key").asText()).isEqualTo("a/b");
     assertThat(get("/v1/locate/a").at("/leader/id").asText()).isEqualTo(node.id());
+  }
+
+  @Test
+  void aPageOfNodesBeginsAfterItsCursor() throws IOException {
+    JsonNode page = get("/v1/ring/nodes?limit=1&after=" + node.id());
+
+    assertThat(page.path("nodes")).isEmpty();
+    assertThat(page.path("total").asInt()).isOne();
+    assertThat(page.has("next")).isFalse();
   }
 
   @Test

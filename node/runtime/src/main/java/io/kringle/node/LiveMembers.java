@@ -6,10 +6,10 @@ import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
 import io.kringle.MemberChange;
 import io.kringle.MemberList;
+import io.kringle.MemberPage;
 import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
-import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
@@ -19,6 +19,7 @@ import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -87,22 +88,33 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   }
 
   @Override
-  public KringleFuture<ClientList> clients(Duration timeout) {
-    long begun = context.calls().nanos();
-    return list(timeout)
-        .thenCompose(
-            members -> census(members, limit(timeout).minusNanos(context.calls().nanos() - begun)));
-  }
-
-  private KringleFuture<ClientList> census(MemberList members, Duration left) {
-    Duration timeout = left.isNegative() ? Duration.ZERO : left;
+  public KringleFuture<MemberPage> page(Optional<String> after, int limit, Duration timeout) {
+    Objects.requireNonNull(after, "the cursor is null");
     return context
         .calls()
-        .ask(
-            (stack, done) ->
-                MembersLayer.of(stack)
-                    .clients
-                    .list(members, timeout, list -> done.accept(Result.ok(list))));
+        .validating(
+            () -> {
+              MemberPage.validate(after, limit);
+              return listing(after.isEmpty(), limit(timeout))
+                  .thenApply(ring -> ring.page(after, limit));
+            });
+  }
+
+  private KringleFuture<MemberList> listing(boolean isFirstPage, Duration limit) {
+    return context
+        .calls()
+        .ask((stack, done) -> MembersLayer.of(stack).listForPage(stack, isFirstPage, limit, done));
+  }
+
+  @Override
+  public KringleFuture<ClientList> clients(Duration timeout) {
+    return context.calls().validating(() -> census(limit(timeout)));
+  }
+
+  private KringleFuture<ClientList> census(Duration limit) {
+    return context
+        .calls()
+        .ask((stack, done) -> MembersLayer.of(stack).listClients(stack, limit, done));
   }
 
   @Override

@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Surveys the whole ring for partial reads and for the recovery of gaps. Used in steps of the node.
@@ -127,7 +129,7 @@ final class LostRanges {
                       "%s at %s has a replica of arc %s in the range"
                           .formatted(node.member().name(), node.endpoint(), arc.number())));
     }
-    List<String> responded = ring.reports().stream().map(NodeInfo::id).toList();
+    Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
     List<RingMember> absent =
         ring.members().stream().filter(member -> !responded.contains(member.id())).toList();
     return new GapRecovery(range, absent, obstacles, false);

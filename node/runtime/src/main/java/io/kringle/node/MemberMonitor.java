@@ -83,7 +83,7 @@ final class MemberMonitor {
   }
 
   int size() {
-    return table.peers().size();
+    return table.size();
   }
 
   void arrived(Peer leaf) {
@@ -199,11 +199,8 @@ final class MemberMonitor {
     }
     Id ahead = reach(reply.clockwise(), id -> id.minus(centre));
     Id behind = reach(reply.counterClockwise(), centre::minus);
-    for (Peer known : table.peers()) {
-      boolean isCovered =
-          known.id().minus(centre).compareTo(ahead) < 0
-              || centre.minus(known.id()).compareTo(behind) < 0;
-      if (isCovered && !known.id().equals(centre) && !leaves.contains(known)) {
+    for (Peer known : table.between(centre.minus(behind), centre.plus(ahead))) {
+      if (!known.id().equals(centre) && !leaves.contains(known)) {
         doubt(known);
       }
     }

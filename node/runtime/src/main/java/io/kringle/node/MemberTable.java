@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The ready nodes of the ring that this node knows, ordered by id. Used in steps only. The table
@@ -67,6 +68,21 @@ final class MemberTable {
 
   List<Peer> peers() {
     return entries.values().stream().map(Entry::peer).toList();
+  }
+
+  /** Returns the members clockwise between two ids, both excluded; none if the ids are equal. */
+  List<Peer> between(Id from, Id to) {
+    Stream<Entry> found =
+        from.compareTo(to) <= 0
+            ? entries.subMap(from, false, to, false).values().stream()
+            : Stream.concat(
+                entries.tailMap(from, false).values().stream(),
+                entries.headMap(to, false).values().stream());
+    return found.map(Entry::peer).toList();
+  }
+
+  int size() {
+    return entries.size();
   }
 
   List<RingMember> members() {

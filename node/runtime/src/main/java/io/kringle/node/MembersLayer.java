@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ClientList;
 import io.kringle.Health;
 import io.kringle.KringleMembers;
 import io.kringle.MemberList;
@@ -12,6 +13,7 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.clients.Clients;
 import io.kringle.node.config.Release;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
@@ -54,6 +56,7 @@ final class MembersLayer implements Layer, RingListener {
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
   private final IdAssigner ids;
+  private final Listings listings;
   final LostRanges lostRanges;
   final Clients clients;
   private State state = State.JOINING;
@@ -68,6 +71,7 @@ final class MembersLayer implements Layer, RingListener {
     this.context = context;
     ids = new IdAssigner(context);
     clients = new Clients(context);
+    listings = new Listings(context.world(), clients::list);
     lostRanges = new LostRanges(context.world(), this::walk);
   }
 
@@ -109,13 +113,13 @@ final class MembersLayer implements Layer, RingListener {
       Arc sector,
       Duration timeout,
       BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done) {
-    new RingWalk(context.world(), context.routing(), lastSeen, sector, done)
+    new RingWalk(context.world(), context.routing(), lastSeen, sector, leaves(), done)
         .start(
             describe(stack), new NodeMessage.DescribeNode(Optional.empty()), timeout, denial -> {});
   }
 
   private NodeMessage.MemberReply reply() {
-    LeafSet leaves = context.ring().leafSet();
+    LeafSet leaves = leaves();
     return new NodeMessage.MemberReply(
         leaves.self(), profile(), leaves.clockwise(), leaves.counterClockwise());
   }
@@ -164,12 +168,35 @@ final class MembersLayer implements Layer, RingListener {
             context.routing(),
             lastSeen,
             Arc.CIRCLE,
+            leaves(),
             (list, nodes) -> done.accept(Result.ok(list)))
         .start(
             describe(stack),
             new NodeMessage.DescribeNode(part),
             timeout,
             denial -> done.accept(Result.failed(denial)));
+  }
+
+  private LeafSet leaves() {
+    return context.ring().leafSet();
+  }
+
+  void listForPage(
+      ProtocolStack stack, boolean isFirst, Duration timeout, Consumer<Result<MemberList>> done) {
+    listings.members(walkOf(stack), isFirst, timeout, done);
+  }
+
+  void listResources(
+      ProtocolStack stack, Role role, Duration timeout, Consumer<Result<MemberList>> done) {
+    listings.resources(walkOf(stack), role, timeout, done);
+  }
+
+  void listClients(ProtocolStack stack, Duration timeout, Consumer<Result<ClientList>> done) {
+    listings.clients(walkOf(stack), timeout, done);
+  }
+
+  private Listings.Walk walkOf(ProtocolStack stack) {
+    return (part, timeout, done) -> list(stack, part, timeout, done);
   }
 
   /** A client does not ask, since it would have to dial all its leaves. */
@@ -269,6 +296,15 @@ final class MembersLayer implements Layer, RingListener {
   public void stop(Runnable done) {
     enter(State.STOPPED);
     done.run();
+  }
+
+  @Override
+  public void health(HealthReport report) {
+    if (monitor.filter(running -> running.size() >= KringleMembers.MAX_MEMBERS).isPresent()) {
+      report.warning(
+          "member listeners know only %d members, which is the maximum"
+              .formatted(KringleMembers.MAX_MEMBERS));
+    }
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.kringle.ring.Id;
 import io.kringle.spi.MoveService;
 import io.kringle.spi.MoveService.State;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -172,9 +173,13 @@ final class MoveOperation {
               }
               return inARow == timesInARow
                   ? CompletableFuture.completedFuture(ring)
-                  : after(POLL_INTERVAL)
+                  : after(pauseAfter(ring))
                       .thenCompose(due -> awaitHealth(until, timesInARow, inARow));
             });
+  }
+
+  private static Duration pauseAfter(MemberList ring) {
+    return Collections.max(List.of(POLL_INTERVAL, MemberList.pollInterval(ring.members().size())));
   }
 
   /** Returns the first reason why no node should start to move. */

@@ -353,6 +353,11 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
+  public void listResources(Role role, Duration timeout, Consumer<Result<MemberList>> done) {
+    members().listResources(this, role, timeout, done);
+  }
+
+  @Override
   public void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done) {
     members().lostRanges.unavailable(this, acceptsRecent, done);
   }

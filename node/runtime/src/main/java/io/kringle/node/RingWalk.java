@@ -12,6 +12,7 @@ import io.kringle.common.Timer;
 import io.kringle.node.NodeMessage.NodeDescription;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -33,11 +34,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Lists all nodes of the ring by asking each discovered node for its peers. The walk queries every
  * peer that an earlier response names as a leaf or as a member of a replica group. Each node is
  * named by many others, so a single node cannot hide one. Used in steps of one node.
+ *
+ * <p>A response names only nearby nodes. So in a large ring, the walk also asks the owners of a few
+ * distant ids for their peers, and spreads from there too.
  *
  * <p>A node may be named at several addresses. They are tried one at a time, because a failed dial
  * fails all requests to that id.
@@ -46,7 +51,13 @@ final class RingWalk {
 
   private static final AskOptions TIMEOUT =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
-  private static final int CONCURRENCY = 16;
+  private static final int CONCURRENCY = 32;
+
+  /** Each start reveals a leaf set per round trip, so a few use up the concurrency. */
+  private static final int MAX_STARTS = 4;
+
+  /** The timeout starts again after this many responses, as a large ring needs more time. */
+  static final int RESPONSES_PER_TIMEOUT = 250;
 
   /** The ring probes an address that has failed, and those dials fail requests to the id too. */
   private static final Duration NEXT_ADDRESS_DELAY = Duration.ofMillis(250);
@@ -58,6 +69,7 @@ final class RingWalk {
   private final Routing routing;
   private final BoundedMap<Id, RingMember> lastSeen;
   private final Arc sector;
+  private final LeafSet leaves;
   private final BiConsumer<MemberList, Collection<NodeDescription>> done;
   private final Set<Peer> named = new HashSet<>();
   private final Queue<Peer> waiting = new ArrayDeque<>();
@@ -66,10 +78,15 @@ final class RingWalk {
   private final Map<Id, List<Peer>> inFlight = new HashMap<>();
 
   private final Map<Id, NodeDescription> responses = new LinkedHashMap<>();
+
+  /** Converted on arrival, so that no single step takes long in a large ring. */
+  private final Map<Id, NodeInfo> infos = new HashMap<>();
+
   private final Map<Id, Peer> silent = new LinkedHashMap<>();
   private NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.empty());
   private Consumer<Failure> denied = denial -> {};
   private Id origin = Id.ZERO;
+  private Duration timeout = Duration.ZERO;
   private Timer deadline = Timer.NONE;
   private boolean finished;
 
@@ -79,8 +96,10 @@ final class RingWalk {
       Routing routing,
       BoundedMap<Id, RingMember> lastSeen,
       Arc sector,
+      LeafSet leaves,
       BiConsumer<MemberList, Collection<NodeDescription>> done) {
     this.sector = sector;
+    this.leaves = leaves;
     this.world = world;
     this.routing = routing;
     this.lastSeen = lastSeen;
@@ -96,17 +115,56 @@ final class RingWalk {
     request = describe;
     denied = onDenial;
     origin = self.self().id();
-    deadline = world.after(timeout, () -> finish(true));
+    this.timeout = timeout;
+    restartTimeout();
     accept(self);
     if (self.self().isClient()) {
       responses.remove(origin);
+      infos.remove(origin);
+    }
+    if (sector.isCircle()) {
+      leaves.sectors(MAX_STARTS).stream()
+          .skip(1)
+          .forEach(each -> startAt(origin.plus(each.from())));
     }
     proceed();
   }
 
+  private void restartTimeout() {
+    deadline.cancel();
+    deadline = world.after(timeout, () -> finish(true));
+  }
+
+  /**
+   * Only speeds the walk up, so nothing waits for the response. Any node may have sent it, so it
+   * counts only as a list of peers to query.
+   */
+  private void startAt(Id id) {
+    routing.ask(
+        id,
+        request,
+        TIMEOUT,
+        reply -> {
+          if (reply instanceof Result.Ok<Message> ok
+              && ok.value() instanceof NodeDescription node) {
+            addPeers(node);
+            proceed();
+          }
+        });
+  }
+
   private void accept(NodeDescription node) {
-    responses.putIfAbsent(node.self().id(), node);
+    if (!finished && responses.putIfAbsent(node.self().id(), node) == null) {
+      infos.put(node.self().id(), NodeInfos.of(node));
+      if (responses.size() % RESPONSES_PER_TIMEOUT == 0) {
+        restartTimeout();
+      }
+    }
     silent.remove(node.self().id());
+    addPeers(node);
+  }
+
+  private void addPeers(NodeDescription node) {
     List<Peer> peers =
         node.peers()
             .filter(peer -> sector.contains(peer.id()) && !named.contains(peer))
@@ -132,7 +190,7 @@ final class RingWalk {
         break;
       }
     }
-    if (inFlight.isEmpty()) {
+    if (!finished && inFlight.isEmpty()) {
       finish(
           responses.isEmpty()
               || !waiting.isEmpty()
@@ -179,8 +237,13 @@ final class RingWalk {
     Comparator<Id> clockwise = Comparator.comparing(id -> id.minus(origin));
     Map<Id, NodeInfo> reports = new TreeMap<>(clockwise);
     Map<Id, RingMember> members = new TreeMap<>(clockwise);
-    silent.forEach((id, peer) -> members.put(id, absent(peer)));
-    responses.forEach((id, node) -> reports.put(id, NodeInfos.of(node)));
+    Map<Id, List<Peer>> stopped =
+        responses.values().stream()
+            .flatMap(node -> node.stopped().stream())
+            .collect(Collectors.groupingBy(Peer::id));
+    silent.forEach(
+        (id, peer) -> members.put(id, absent(peer, stopped.getOrDefault(id, List.of()))));
+    reports.putAll(infos);
     reports.forEach((id, report) -> members.put(id, report.member()));
     reports.forEach((id, report) -> lastSeen.putNewest(id, report.member()));
     done.accept(
@@ -188,12 +251,8 @@ final class RingWalk {
         responses.values());
   }
 
-  private RingMember absent(Peer peer) {
-    boolean stopped =
-        responses.values().stream()
-            .flatMap(node -> node.stopped().stream())
-            .anyMatch(
-                each -> each.id().equals(peer.id()) && each.incarnation() == peer.incarnation());
+  private RingMember absent(Peer peer, List<Peer> farewells) {
+    boolean stopped = farewells.stream().anyMatch(each -> each.incarnation() == peer.incarnation());
     return lastSeen
         .getOrDefault(peer.id(), NodeMessage.Profile.UNKNOWN.toMember(peer))
         .withState(stopped ? State.STOPPED : State.UNREACHABLE);

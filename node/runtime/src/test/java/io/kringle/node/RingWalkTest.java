@@ -79,6 +79,7 @@ final class RingWalkTest {
             stack.routing(),
             new BoundedMap<>(2),
             Arc.CIRCLE,
+            stack.ring().leafSet(),
             (members, nodes) -> list.complete(members))
         .start(start, REQUEST, VirtualRing.LIMIT, denial -> {});
     return ring.get(list).members().stream().map(RingMember::state).toList();

@@ -1,13 +1,15 @@
 // The first page: the live ring, its nodes, its health and its traffic.
 
 import {
-  Badge, Card, Facts, Field, Heading, Loaded, Notice, Table, can, format, get, html, link, path, useEffect, useLoad, useState,
+  Badge, Card, Facts, Field, Figures, Heading, Loaded, Notice, Pager, Table,
+  can, format, get, html, link, path, useEffect, useLoad, usePaging, useState,
 } from '../kit.js';
 import { RingDiagram, share } from '../ring-diagram.js';
 import { Traffic } from '../charts.js';
 
 const HUES = 8;
 const FIRST_PROBLEMS = 4;
+const MAX_ROWS = 50;
 const TYPING_PAUSE_MILLIS = 150;
 const VERDICTS = {
   ok: ['ok', 'Healthy', 'Any one node can be taken away.'],
@@ -24,7 +26,20 @@ function hueOf(id) {
   return hues.get(id);
 }
 
-function model({ nodes: present, absent, arcs, partial, health }, local) {
+/** Joins the pages of the ring. Only the first asks the nodes; the verdict is ok only if all pages agree. */
+async function readRing() {
+  const pages = [await get('/v1/ring/nodes')];
+  while (pages.at(-1).next) pages.push(await get('/v1/ring/nodes', { after: pages.at(-1).next }));
+  const all = (field) => pages.flatMap((page) => page[field]);
+  return {
+    nodes: all('nodes'),
+    absent: all('absent'),
+    arcs: all('arcs'),
+    health: all('health').find(({ status }) => status !== 'ok') ?? pages[0].health,
+  };
+}
+
+function model({ nodes: present, absent, arcs, health }, local) {
   const nodes = [...present, ...absent.map((node) => ({ ...node, isAbsent: true }))]
     .map((node) => ({ ...node, name: node.name || format.shortId(node.id), isLocal: node.id === local.id }))
     .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }) || one.id.localeCompare(other.id))
@@ -38,7 +53,7 @@ function model({ nodes: present, absent, arcs, partial, health }, local) {
     records: arc.records,
     received: node(id).arcs?.find(({ number }) => number === arc.number)?.records ?? 0,
   })));
-  return { nodes, arcs, partial, health, transfers, node };
+  return { nodes, arcs, health, transfers, node };
 }
 
 /** Lists the findings of the ring's health as [tone, subject, text]. */
@@ -74,6 +89,16 @@ function Health({ ring }) {
     <//>`;
 }
 
+/** Shows a long table a page at a time. */
+function PagedTable({ columns, rows }) {
+  const paging = usePaging([]);
+  const start = paging.after ?? 0;
+  const end = start + MAX_ROWS;
+  return html`
+    <${Table} columns=${columns} rows=${rows.slice(start, end)} id=${({ id }) => id} />
+    <${Pager} paging=${paging} next=${end < rows.length ? end : undefined} />`;
+}
+
 function Nodes({ ring }) {
   const reported = (cell) => (node) => (node.isAbsent ? '–' : cell(node));
   const percent = (ranges) => reported((node) => `${(100 * ranges(node).reduce((sum, range) => sum + share(range), 0)).toFixed(1)}%`);
@@ -92,7 +117,12 @@ function Nodes({ ring }) {
     size('Data', 'storedBytes'),
     size('Free disk', 'freeDiskBytes'),
   ];
-  return html`<${Card} title="Nodes"><${Table} columns=${columns} rows=${ring.nodes} id=${(node) => node.id} /><//>`;
+  const isLarge = ring.nodes.length > MAX_ROWS;
+  const rows = isLarge ? ring.nodes.toSorted((one, other) => (one.state === 'up') - (other.state === 'up')) : ring.nodes;
+  const counts = [...Map.groupBy(rows, (node) => node.state)].map(([state, nodes]) => [state, format.count(nodes.length)]);
+  return html`
+    ${isLarge && html`<${Figures} items=${counts} />`}
+    <${Card} title="Nodes"><${PagedTable} columns=${columns} rows=${rows} /><//>`;
 }
 
 function Transfers({ transfers }) {
@@ -102,7 +132,7 @@ function Transfers({ transfers }) {
     { title: 'Progress', cell: ({ received, records }) => html`<progress aria-label="Received" value=${received} max=${records || 1} />` },
     { title: 'Records', kind: 'number', cell: ({ records }) => format.count(records) },
   ];
-  return html`<${Card} title="Transfers"><${Table} columns=${columns} rows=${transfers} id=${({ id }) => id} /><//>`;
+  return html`<${Card} title="Transfers"><${PagedTable} columns=${columns} rows=${transfers} /><//>`;
 }
 
 function Place({ ring, located }) {
@@ -147,7 +177,7 @@ function RingPage() {
   const [size, setSize] = useState(0);
   // Listing the ring sends a request to every node, so a large ring is listed less often.
   const loaded = useLoad(async () => {
-    const ring = model(...await Promise.all([get('/v1/ring/nodes'), get('/v1/ring')]));
+    const ring = model(...await Promise.all([readRing(), get('/v1/ring')]));
     setSize(ring.nodes.length);
     return ring;
   }, [], Math.max(750, 20 * size));

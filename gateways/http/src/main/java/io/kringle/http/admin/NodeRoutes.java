@@ -20,6 +20,7 @@ import io.kringle.DurationText;
 import io.kringle.Health;
 import io.kringle.IdRange;
 import io.kringle.LeaveProgress;
+import io.kringle.MemberPage;
 import io.kringle.RecoveryConsent;
 import io.kringle.RingClient;
 import io.kringle.http.model.AdminPaths;
@@ -59,6 +60,7 @@ public final class NodeRoutes implements RouteProvider {
             .returns(RingJson.Node.class)
             .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),
         get("listNodes", AdminPaths.NODES, MONITOR, "lists [all nodes and arcs](#the-ring)")
+            .parameters(Parameter.text("after"), Parameter.integer("limit"))
             .returns(RingJson.Ring.class)
             .to(NodeRoutes::nodes),
         get("listClients", AdminPaths.CLIENTS, MONITOR, "lists the [clients](#the-ring)")
@@ -130,7 +132,12 @@ public final class NodeRoutes implements RouteProvider {
 
   private static CompletionStage<Response> nodes(Request request) {
     Duration timeout = request.settings().timeout();
-    return ok(request.after(request.node().members().list(timeout)).thenApply(RingJson.Ring::of));
+    Optional<String> after = request.query().text("after");
+    int limit = request.query().count("limit", MemberPage.MAX_LIMIT).orElse(MemberPage.MAX_LIMIT);
+    return ok(
+        request
+            .after(request.node().members().page(after, limit, timeout))
+            .thenApply(RingJson.Ring::of));
   }
 
   private static CompletionStage<Response> clients(Request request) {

@@ -5,7 +5,7 @@ import io.kringle.ArcRecovery;
 import io.kringle.GapRecovery;
 import io.kringle.IdRange;
 import io.kringle.KeyLocation;
-import io.kringle.MemberList;
+import io.kringle.MemberPage;
 import io.kringle.NodeInfo;
 import io.kringle.RingHealth;
 import io.kringle.RingMember;
@@ -22,15 +22,20 @@ import java.util.stream.Collectors;
 public final class RingJson {
   private RingJson() {}
 
-  /** The response of {@code GET /v1/ring/nodes}; {@code absent} members did not respond. */
+  /**
+   * The response of {@code GET /v1/ring/nodes}: see {@link MemberPage}. The {@code absent} members
+   * did not respond.
+   */
   public record Ring(
       List<Node> nodes,
       List<Absent> absent,
       List<Replica> arcs,
       List<Range> gaps,
+      Optional<String> next,
+      int total,
       boolean partial,
       Verdict health) {
-    public static Ring of(MemberList ring) {
+    public static Ring of(MemberPage ring) {
       Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
       return new Ring(
           ring.reports().stream().map(Node::of).toList(),
@@ -40,6 +45,8 @@ public final class RingJson {
               .toList(),
           replicas(ring.arcs()),
           Range.of(ring.gaps()),
+          ring.next(),
+          ring.total(),
           ring.partial(),
           Verdict.of(ring.health()));
     }

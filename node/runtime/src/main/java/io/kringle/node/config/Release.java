@@ -1,5 +1,6 @@
 package io.kringle.node.config;
 
+import io.kringle.RingMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,7 +10,7 @@ import java.util.Properties;
 public final class Release {
 
   /** Stands for a version that is not known. */
-  public static final String UNKNOWN = "unknown";
+  public static final String UNKNOWN = RingMember.UNKNOWN_VERSION;
 
   /** The version that the build recorded. */
   public static final String VERSION = read();

@@ -64,6 +64,13 @@ public interface ProtocolStack extends Inbound {
    */
   void listMembers(Role role, Duration timeout, Consumer<Result<MemberList>> done);
 
+  /**
+   * Lists the members like {@link #listMembers}, for the names of their resources. In a ring of
+   * more than 100, the list may be as old as its {@linkplain MemberList#pollInterval poll
+   * interval}.
+   */
+  void listResources(Role role, Duration timeout, Consumer<Result<MemberList>> done);
+
   Layers layers();
 
   /** Returns the layer of a feature, or throws if the feature is not installed. */

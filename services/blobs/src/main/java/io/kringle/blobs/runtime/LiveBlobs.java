@@ -10,7 +10,6 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.KringleMembers;
 import io.kringle.MemberList;
 import io.kringle.RingMember;
 import io.kringle.blobs.BlobsConfig;
@@ -230,7 +229,11 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   @Override
   public KringleFuture<List<BlobDelivery>> distribute(String blob, String tag) {
     Objects.requireNonNull(tag, "the tag is null");
-    return distribute(blob, member -> member.tags().contains(tag));
+    return distribute(blob, member -> member.tags().contains(tag) || hasUnknownTags(member));
+  }
+
+  private static boolean hasUnknownTags(RingMember member) {
+    return !member.state().isServing() && member.version().equals(RingMember.UNKNOWN_VERSION);
   }
 
   private KringleFuture<List<BlobDelivery>> distribute(String blob, Predicate<RingMember> filter) {
@@ -245,9 +248,10 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   private KringleFuture<List<BlobDelivery>> distribute(
       BlobId id, MemberList list, Predicate<RingMember> filter) {
-    if (list.partial() && list.members().size() < KringleMembers.MAX_MEMBERS) {
+    if (list.partial()) {
       throw new KringleException(
-          KringleException.Kind.UNAVAILABLE, "not all nodes of the ring could be listed; retry");
+          KringleException.Kind.UNAVAILABLE,
+          "not all nodes of the ring could be listed: retry, or see 'kringle status'");
     }
     List<RingMember> members = list.members().stream().filter(filter).toList();
     return ask(layer -> layer.remote().distribute(id, members));

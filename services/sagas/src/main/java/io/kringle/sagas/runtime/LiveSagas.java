@@ -54,7 +54,7 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas {
   public KringleFuture<List<String>> names() {
     return context
         .calls()
-        .<MemberList>ask((stack, done) -> stack.listMembers(Role.READ, LIST_TIMEOUT, done))
+        .<MemberList>ask((stack, done) -> stack.listResources(Role.READ, LIST_TIMEOUT, done))
         .thenApply(LiveSagas::names);
   }
 

@@ -53,7 +53,7 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks {
   public KringleFuture<List<QueueStatus>> queues() {
     return context
         .calls()
-        .<MemberList>ask((stack, done) -> stack.listMembers(Role.MONITOR, LIST_TIMEOUT, done))
+        .<MemberList>ask((stack, done) -> stack.listResources(Role.MONITOR, LIST_TIMEOUT, done))
         .thenCompose(this::statuses);
   }
 
