@@ -21,8 +21,8 @@ public interface Watch {
 
   /**
    * Returns the time, on the node's clock, before which all committed changes of {@code key} have
-   * been delivered and acknowledged. It trails by at most about four seconds while the key's leader
-   * responds, and stops otherwise. Empty until the initial state has been delivered.
+   * been delivered and acknowledged. It normally trails by at most about four seconds, and stops
+   * while the key's leader does not respond. Empty until the initial state has been delivered.
    */
   OptionalLong asOf(String key);
 }

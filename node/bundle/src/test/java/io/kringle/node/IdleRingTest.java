@@ -8,6 +8,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.replication.Watch;
+import io.kringle.replication.WatchTarget;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -217,12 +219,31 @@ final class IdleRingTest {
     assertThat(sum(used) - sum(ofTrees)).as(used.toString()).isLessThan(sum(overlay) * 1.2);
   }
 
+  private static Map<String, Double> watched(Duration settling, Duration idle) {
+    IdleRingTest ring = new IdleRingTest();
+    ring.form(ring::wholeNode);
+    for (NodeStack node : ring.stacks) {
+      WatchTarget own = WatchTarget.prefix(ring.stacks.indexOf(node) + "/");
+      Result<Watch> watch =
+          node.layer(StoreLayer.class).store().watch(own, (events, taken) -> taken.run());
+      assertThat(watch.isOk()).isTrue();
+    }
+    return ring.rates(settling, idle);
+  }
+
+  @Test
+  void aPrefixWatchOnEachNodeCostsAFewMessagesASecond() {
+    Map<String, Double> watched = watched(Duration.ofMinutes(1), Duration.ofSeconds(30));
+    assertThat(sum(watched)).as(watched.toString()).isLessThan(6);
+  }
+
   /** Prints the figures of docs/internals/overlay.md, given {@code -Dkringle.test.large=true}. */
   public static void main(String[] arguments) {
     Duration minutes = Duration.ofMinutes(10);
     print("ring and routing", overlay(minutes, minutes));
     print("all layers", whole(minutes, minutes));
     print("all layers, with records and subscribers", used(minutes, minutes));
+    print("all layers, with a prefix watch on each node", watched(minutes, minutes));
   }
 
   private static void print(String what, Map<String, Double> rates) {

@@ -59,6 +59,7 @@ import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.routing.secure.Trust;
 import io.kringle.transport.nat.NatMessage;
 import io.kringle.transport.nat.NatTraversal;
 import java.time.Duration;
@@ -130,6 +131,9 @@ public final class NodeStack implements ProtocolStack {
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
+    if (config.defence().trust() == Trust.NO_NODE) {
+      replication.distrustRelays();
+    }
     services =
         new ServiceHost(
             world, codec, ring, between.apply(replication.collections()), identities(self, config));

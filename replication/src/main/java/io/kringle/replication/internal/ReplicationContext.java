@@ -6,6 +6,7 @@ import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.internal.hints.ChangeHistory;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
@@ -41,6 +42,7 @@ public final class ReplicationContext {
   public final ReplicationConfig config;
   public final ArcStorage storage;
   public final Journal journal;
+  public final ChangeHistory history;
   public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex = new KeyIndex(this);
   public final SetAsideReplicas setAside = new SetAsideReplicas(this);
@@ -121,6 +123,7 @@ public final class ReplicationContext {
     this.storage = storage;
     this.replicas = replicas;
     this.collectionHandlers = new CollectionHandlers(world);
+    this.history = new ChangeHistory(world);
     this.journal = new Journal(world, storage);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);

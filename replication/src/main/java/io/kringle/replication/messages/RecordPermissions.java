@@ -29,6 +29,7 @@ final class RecordPermissions {
         .allowFromClients(
             ReadAll.class, all -> Requirement.each(all.keys(), RecordPermissions::read))
         .allowFromClients(WatchMessage.WatchRequest.class, watch -> read(watch.text()))
+        .allowFromClients(HintMessage.Subscribe.class, RecordPermissions::subscribe)
         .allowFromClients(ScanRequest.class, RecordPermissions::scan)
         .allowFromClients(WriteRequest.class, RecordPermissions::write)
         .allowFromClients(
@@ -39,6 +40,15 @@ final class RecordPermissions {
   private static Requirement read(String keyOrPrefix) {
     Requirement permitted = Requirement.key(keyOrPrefix, READ);
     return sender -> sender.grant().equals(Grant.OPEN) ? Optional.empty() : permitted.check(sender);
+  }
+
+  /** Hints reveal keys, and a client takes no part in the tree. */
+  private static Requirement subscribe(HintMessage.Subscribe request) {
+    return Requirement.rule(
+            "for its own watches",
+            sender -> request.relay().isEmpty() && request.subscriber().isEmpty())
+        .and(Requirement.role(READ))
+        .and(Requirement.each(request.prefixes(), RecordPermissions::read));
   }
 
   /** A deletion by prefix lists its keys. Over HTTP, its cursor reveals them too. */

@@ -198,10 +198,24 @@ public final class ReplicationWireNumbers {
         .add(349, UpdateAttempt.class)
         .addCarried(500, Receipt.class)
         .add(501, CommandId.class)
-        .add(502, LedgerName.class);
+        .add(502, LedgerName.class)
+        .addCarried(530, Cell.class)
+        .addCarried(531, Hint.class)
+        .addCarried(532, HintMessage.Subscribe.class)
+        .addCarried(533, HintMessage.Collect.class)
+        .addCarried(534, HintMessage.CollectArc.class)
+        .addCarried(535, HintMessage.Recall.class)
+        .addCarried(536, HintMessage.Report.class)
+        .addCarried(537, HintMessage.Gap.class)
+        .addCarried(538, HintMessage.ArcReport.class)
+        .addCarried(539, HintMessage.Raise.class)
+        .addCarried(540, HintMessage.Notify.class)
+        .addCarried(541, HintMessage.Noted.class);
     // The features that own a collection or a ledger declare what its requests require.
     schema.allowFromAllClients(
-        ClientMessage.Locate.class, CollectionMessage.CollectionRequest.class);
+        ClientMessage.Locate.class,
+        CollectionMessage.CollectionRequest.class,
+        HintMessage.Noted.class);
     RecordPermissions.declare(schema);
   }
 }

@@ -22,6 +22,8 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param target the inclusive upper log index; 0: the applied index
    * @param hold whether to wait for a change if there is none
    * @param fromKey the key at which the first state of a prefix continues; it is sent in key order
+   * @param lagMillis if positive, the watcher has all changes that are older than this when the
+   *     request is answered, even those after the index {@code after}
    */
   record WatchRequest(
       Id at,
@@ -32,13 +34,15 @@ public sealed interface WatchMessage extends ClientMessage {
       long after,
       long target,
       boolean hold,
-      String fromKey)
+      String fromKey,
+      long lagMillis)
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
       FieldRanges.require(FieldRanges.validateStart(fromKey));
       Ranges.atLeast("an index", FROM_NOW, after);
       Ranges.notNegative("an index", target);
+      Ranges.millis("lagMillis", lagMillis);
     }
 
     /** The value of {@code after} that requests only future changes. */
@@ -55,7 +59,7 @@ public sealed interface WatchMessage extends ClientMessage {
 
     /** Returns a copy that asks for the changes after another log index. */
     public WatchRequest startingAfter(long index) {
-      return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey);
+      return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey, lagMillis);
     }
 
     public boolean matches(String key) {

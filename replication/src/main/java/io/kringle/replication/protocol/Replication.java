@@ -35,6 +35,7 @@ import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.internal.operations.HintTree;
 import io.kringle.replication.internal.operations.OperationClient;
 import io.kringle.replication.internal.operations.OperationServer;
 import io.kringle.replication.internal.operations.RingBackups;
@@ -97,6 +98,7 @@ public final class Replication {
   private final Handover handover;
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
+  private final HintTree hints;
   private final Records records;
   private final Ledgers ledgers;
   private final RingCollections collections;
@@ -140,7 +142,8 @@ public final class Replication {
     this.initialReplicas = new InitialReplicas(node, groups.all());
     this.diskGossip = new DiskGossip(node);
     OperationClient client = new OperationClient(node, server);
-    this.records = new RingRecords(node, client, groups.all());
+    this.hints = new HintTree(client, groups);
+    this.records = new RingRecords(node, client, hints, groups.all());
     this.ledgers = new RingLedgers(client);
     this.collections = new RingCollections(client);
     this.backups = new RingBackups(node, client);
@@ -149,6 +152,7 @@ public final class Replication {
   /** Recovers the replicas from storage, and starts listening. Call it once, first. */
   public void start() {
     node.keyIndex.load();
+    node.history.interrupt(Arc.CIRCLE);
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
@@ -167,6 +171,7 @@ public final class Replication {
     initialReplicas.begin();
     hasStarted = true;
     server.listen();
+    hints.listen();
     node.ring.listen(new RingObserver(node, groups, fencing));
     node.ring.listen(merger);
     spaceMonitor.start();
@@ -295,6 +300,7 @@ public final class Replication {
     staleReplicas.checkAll();
     merger.check();
     fencing.check();
+    hints.tick();
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();
@@ -302,6 +308,13 @@ public final class Replication {
     diskGossip.send(groups.all());
     node.memberDisks.save(node.storage);
     node.world.after(TICK, this::tick);
+  }
+
+  /**
+   * Makes watches rely on no node but the leaders of their keys. Call it before the first watch.
+   */
+  public void distrustRelays() {
+    hints.distrust();
   }
 
   public Records records() {

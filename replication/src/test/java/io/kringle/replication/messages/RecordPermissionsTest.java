@@ -58,7 +58,7 @@ final class RecordPermissionsTest {
         new RecordMessage.ReadAll(List.of("app/a", key)),
         scan(key, false, false),
         scan(key, true, true),
-        new WatchMessage.WatchRequest(Id.ZERO, Id.ZERO, key, false, true, 0, 0, false, ""));
+        new WatchMessage.WatchRequest(Id.ZERO, Id.ZERO, key, false, true, 0, 0, false, "", 0));
   }
 
   private static List<Message> writes(String key) {

@@ -12,6 +12,7 @@ import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
+import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
@@ -57,6 +58,7 @@ final class MessagesTest {
           LedgerMessage.class,
           RecordMessage.class,
           CollectionMessage.class,
+          HintMessage.class,
           WatchMessage.class);
 
   private static final Map<Class<?>, Object> PLAIN =
@@ -108,7 +110,7 @@ final class MessagesTest {
         .forEach(
             type -> assertThat(schema.types().values()).contains(type.asSubclass(Record.class)));
     assertThat(schema.types().keySet())
-        .allMatch(n -> n >= 100 && n < 200 || n >= 300 && n < 350 || n >= 500 && n < 510);
+        .allMatch(n -> n >= 100 && n < 200 || n >= 300 && n < 350 || n >= 500 && n < 550);
   }
 
   @Test

@@ -372,7 +372,16 @@ final class WatchTest {
     Id id = Id.ofKey("k");
     WatchMessage.WatchRequest poll =
         new WatchMessage.WatchRequest(
-            id, id, "p", false, false, leader.replica.known(), 0, true, "");
+            id,
+            leader.replica.range().to(),
+            "p",
+            false,
+            false,
+            leader.replica.known(),
+            0,
+            true,
+            "",
+            0);
     AskOptions once = new AskOptions(Cluster.TIMEOUT, Cluster.TIMEOUT);
     List<Object> replies = new ArrayList<>();
     for (int i = 0; i < polls; i++) {

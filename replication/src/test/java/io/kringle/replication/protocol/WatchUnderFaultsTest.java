@@ -37,8 +37,18 @@ final class WatchUnderFaultsTest {
 
   @Test
   void everyWatchConvergesToStoredState() {
+    runSeeds(1);
+  }
+
+  /** Changes are so rare that the watches rest between them. */
+  @Test
+  void everyRestingWatchConvergesToStoredState() {
+    runSeeds(40);
+  }
+
+  private static void runSeeds(int rarity) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Run run = new Run(seed);
+      Run run = new Run(seed, rarity);
       try {
         run.run();
       } catch (RuntimeException | AssertionError failure) {
@@ -52,13 +62,15 @@ final class WatchUnderFaultsTest {
     final Cluster cluster;
     final StringBuilder story = new StringBuilder();
     private final SplittableRandom random;
+    private final int rarity;
     private final List<WatchObserver> observers = new ArrayList<>();
     private final Map<String, TreeMap<Long, Long>> acknowledged = new TreeMap<>();
     private boolean busy = true;
     private int values;
     private int fresh;
 
-    Run(long seed) {
+    Run(long seed, int rarity) {
+      this.rarity = rarity;
       random = new SplittableRandom(seed * 31);
       cluster =
           new Cluster(
@@ -83,7 +95,7 @@ final class WatchUnderFaultsTest {
       cluster.grow(2 + random.nextInt(4));
       cluster.run(Duration.ofSeconds(3));
       for (int i = 0; i < 4; i++) {
-        write(random.nextInt(1_000));
+        write(random.nextInt(1_000) / rarity);
       }
       for (String prefix : List.of("", "a", "b")) {
         observers.add(new WatchObserver(cluster.node(0), WatchTarget.prefix(prefix)));
@@ -94,7 +106,7 @@ final class WatchUnderFaultsTest {
       }
       for (int i = 0; i < 12; i++) {
         misfortune();
-        for (int j = 0; j < 10; j++) {
+        for (int j = 0; j < 10 + rarity; j++) {
           cluster.run(Duration.ofMillis(10 + random.nextInt(250)));
           checkFreshness();
         }
@@ -160,7 +172,8 @@ final class WatchUnderFaultsTest {
     private void write(int wait) {
       List<Cluster.Node> live = cluster.live();
       if (busy) {
-        cluster.schedule(Duration.ofMillis(20 + wait), () -> write(random.nextInt(150)));
+        cluster.schedule(
+            Duration.ofMillis((20L + wait) * rarity), () -> write(random.nextInt(150)));
         String key = key();
         Optional<Bytes> value =
             random.nextInt(4) == 0 ? Optional.empty() : Optional.of(Bytes.utf8("v" + values++));

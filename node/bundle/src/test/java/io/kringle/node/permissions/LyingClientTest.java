@@ -47,12 +47,16 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
+import io.kringle.replication.messages.Cell;
+import io.kringle.replication.messages.Hint;
+import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +95,7 @@ class LyingClientTest {
   }
 
   private static WatchMessage.WatchRequest watch(Id at, Id to, String text, boolean exact) {
-    return new WatchMessage.WatchRequest(at, to, text, exact, true, 0, 0, false, "");
+    return new WatchMessage.WatchRequest(at, to, text, exact, true, 0, 0, false, "", 0);
   }
 
   @Test
@@ -115,6 +119,36 @@ class LyingClientTest {
       assertThat(page.next()).isEmpty();
     }
     assertDenied(liar.ask(new RecordMessage.ReadAll(List.of(OWN + "k", "secret"))));
+  }
+
+  private static HintMessage.Subscribe subscribe(String prefix) {
+    return new HintMessage.Subscribe(Optional.empty(), Optional.empty(), List.of(prefix));
+  }
+
+  @Test
+  void hintsRevealNoOtherKey() {
+    List<StoreChange> seen = new ArrayList<>();
+    ring.get(member.store().watchPrefix("", change -> {}));
+    ring.get(ring.client(grant(READ, OWN)).store().watchPrefix(OWN, seen::add));
+    ring.run(Duration.ofSeconds(5));
+    ring.get(member.store().putAll(Map.of(TOKEN, BYTES, OWN + "k", BYTES, "secret", BYTES)));
+    ring.run(Duration.ofSeconds(1));
+    assertThat(seen).filteredOn(StoreChange.Entry.class::isInstance).hasSize(1);
+    ring.run(Duration.ofSeconds(3));
+
+    Liar liar = ring.liar(grant(READ, OWN));
+    assertThat(value(liar.ask(subscribe(OWN)), HintMessage.Report.class).hints())
+        .map(Hint::text)
+        .containsExactly(OWN + "k");
+    assertDenied(liar.ask(subscribe("")));
+    assertFails(
+        Failure.Kind.REFUSED,
+        liar.ask(
+            new HintMessage.Subscribe(Optional.of(Cell.ROOT), Optional.empty(), List.of(OWN))));
+    assertThat(
+            value(ring.liar(grant(ADMIN, "")).ask(subscribe("")), HintMessage.Report.class).hints())
+        .map(Hint::text)
+        .containsExactlyInAnyOrder(OWN + "k", "secret");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.hints.Hints;
 import io.kringle.replication.internal.machine.LedgerMachine;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.BackupMessage;
@@ -13,6 +14,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -111,6 +113,10 @@ public final class LogApplier {
         && replica.applied() < replica.commit()) {
       long index = replica.applied() + 1;
       Entry entry = replica.log.entry(index);
+      if (entry instanceof Entry.Collect) {
+        // Watchers must hear of a deletion even if its tombstone goes in the same batch.
+        drain(effects);
+      }
       isValid = apply(index, entry, effects);
       if (entry.isChange() || entry instanceof Entry.Audit) {
         drain(effects);
@@ -191,7 +197,11 @@ public final class LogApplier {
   private void drain(Effects effects) {
     if (machine.hasChanges()) {
       ArcStorage.Batch batch = node.storage.batch();
-      effects.touched().addAll(machine.drain(batch));
+      List<RecordMachine.Touched> touched = machine.drain(batch);
+      Arc arc = replica.range();
+      node.history.add(
+          arc, touched.stream().map(it -> Hints.of(it.key(), arc, it.state().changed())).toList());
+      effects.touched().addAll(touched);
       machine.ledgers.drain(effects.added(), effects.kept());
       node.storage.commitReplayable(batch, replica::checked);
     }

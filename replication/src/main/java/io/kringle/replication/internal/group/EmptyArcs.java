@@ -95,6 +95,7 @@ public final class EmptyArcs {
         new TombstoneWatermark(0, epochs.version(), Optional.empty(), epochs);
 
     LOG.warn("Declaring the key range {} empty, because it has lost all its replicas", range);
+    node.history.interrupt(range);
     node.replicas.begin(request.arc(), ArcMeta.startingAt(alone, first, first, watermark, 0), true);
     node.counters.recovered++;
   }

@@ -181,6 +181,7 @@ public final class Recoveries {
   private void replace(RaftGroup group, ArcMeta meta, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();
+    node.history.interrupt(meta.configuration().arc());
     ArcStorage.Batch batch = node.storage.batch();
     group.replica.log.erase(batch);
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));

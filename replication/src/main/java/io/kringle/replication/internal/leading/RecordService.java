@@ -10,6 +10,7 @@ import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.internal.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
@@ -41,6 +42,7 @@ public final class RecordService {
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
+  private final HintSource hints;
   private boolean wasRestoring;
   private long unconfirmedBytes;
 
@@ -57,6 +59,7 @@ public final class RecordService {
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
+    this.hints = new HintSource(replica);
     this.restore = new RestoreService(replica, leadership, proposals);
     this.wasRestoring = replica.watermark().isRestoring();
   }
@@ -180,6 +183,7 @@ public final class RecordService {
       }
     }
     watches.applied(effects.touched());
+    hints.applied(effects.touched());
     if (wasRestoring != replica.watermark().isRestoring()) {
       wasRestoring = !wasRestoring;
       restartAfterRestoreStep();
@@ -222,6 +226,10 @@ public final class RecordService {
   public void watch(
       Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     readIndex(unlessRestoring(reply -> watches.handle(sender, request, reply)), done);
+  }
+
+  public void report(HintMessage.CollectArc request, Consumer<ClientMessage.Reply> done) {
+    readIndex(unlessRestoring(reply -> hints.report(request, leadership.ownStart(), reply)), done);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */

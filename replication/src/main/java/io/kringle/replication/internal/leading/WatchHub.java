@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Answers long polls for changes of watched keys, at the leader. A request without changes is held
  * until a change occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a
  * watch. Keys and prefixes have a limit each, of which a sender may hold as much as is still free.
- * Beyond that, a request gets {@code Busy}.
+ * Beyond that, a request is answered at once.
  *
  * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
  * {@code keys}.
@@ -32,6 +32,7 @@ public final class WatchHub {
 
   private static final int MAX_KEYS = 4_096;
   private static final int MAX_PREFIXES = 256;
+  private static final int OLD_ENTRIES = 256;
   private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
 
   private final Replica replica;
@@ -90,16 +91,15 @@ public final class WatchHub {
         !(reply instanceof WatchMessage.WatchReply changed)
             || !changed.changes().isEmpty()
             || changed.reset()
-            || !changed.all();
+            || !changed.all()
+            || !changed.arcEnd().equals(request.to());
     Share share = new Share(sender, request.exact());
     int free =
         request.exact()
             ? MAX_KEYS - (held.size() - prefixes.size())
             : MAX_PREFIXES - prefixes.size();
-    if (isNews || !request.hold()) {
+    if (isNews || !request.hold() || shares.getOrDefault(share, 0) >= free) {
       done.accept(reply);
-    } else if (shares.getOrDefault(share, 0) >= free) {
-      done.accept(new ClientMessage.Busy());
     } else {
       hold(share, request, done);
     }
@@ -110,9 +110,25 @@ public final class WatchHub {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     return changes
-        .flatMap(each -> each.changesFor(request))
+        .flatMap(each -> each.changesFor(skipped(request)))
         .<ClientMessage.Reply>map(changed -> changed)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
+  }
+
+  /** The index of a resting watch may be so old that it would cause a scan or a reset. */
+  private WatchMessage.WatchRequest skipped(WatchMessage.WatchRequest request) {
+    long after = request.after();
+    boolean isOld = after < Math.max(replica.watermark().index(), replica.applied() - OLD_ENTRIES);
+    if (request.exact() || request.lagMillis() == 0 || after <= 0 || !isOld) {
+      return request;
+    }
+    return request.startingAfter(
+        replica.node.history.skip(
+            request.within(replica.range()),
+            request.text(),
+            after,
+            Duration.ofMillis(request.lagMillis()).toNanos(),
+            replica.known()));
   }
 
   private void hold(

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -8,7 +9,9 @@ import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.hints.TimedReport;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.Hint;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -16,25 +19,34 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Watches a key or prefix for a local caller: long-polls the leaders of its arcs, and delivers the
+ * Watches a key or prefix for a local caller: polls the leaders of its arcs, and delivers the
  * changes. The log indexes are kept here, so any leader can answer the next poll.
  *
- * <p>Invariants: the ranges cover the watched ids exactly once; each range has one poll in flight,
- * waits for its next, is parked, or waits for memory; at most {@value #MAX_BATCHES} replies wait
- * for the listener.
+ * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
+ * long as the {@link HintTree} reports on it, and is otherwise polled all the time.
+ *
+ * <p>Invariants: the ranges cover the watched ids exactly once; each range rests, has one poll in
+ * flight, waits for its next, is parked, or waits for memory; at most {@value #MAX_BATCHES} replies
+ * wait for the listener.
  */
 final class OpenWatch implements Watch {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
+
+  /** Longer than the tree needs to replace a node, or all watchers would poll all leaders then. */
+  private static final Duration MAX_UNREPORTED = Duration.ofSeconds(15);
 
   /** The assumed heap around one change. */
   private static final int CHANGE_BYTES = 128;
@@ -44,7 +56,8 @@ final class OpenWatch implements Watch {
   private final WatchMemory memory;
   private final WatchTarget what;
   private final WatchListener listener;
-  private final Runnable whenClosed;
+  private final Consumer<OpenWatch> whenAdmitted;
+  private final Consumer<OpenWatch> whenClosed;
   private final TreeMap<Id, WatchRange> ranges = new TreeMap<>();
 
   /** The replies that wait for the listener. */
@@ -65,21 +78,30 @@ final class OpenWatch implements Watch {
   /** Waits for the result of a client's first poll. */
   private Optional<Consumer<Result<Watch>>> admission = Optional.empty();
 
+  private boolean isAdmitted;
   private boolean isCurrent;
   private boolean isDelivering;
   private boolean isClosed;
+
+  /** When a poll was sent, on both clocks, and whether the leader may hold it. */
+  private record Sent(long now, long clock, boolean isHeld) {
+    long validUntil() {
+      return clock + TIMEOUT.toNanos();
+    }
+  }
 
   private record Batch(
       List<WatchEvent> events, WatchRange stretch, Optional<OptionalLong> asOf, long bytes) {}
 
   OpenWatch(
-      ReplicationContext node,
       OperationClient client,
       WatchMemory memory,
       WatchTarget what,
       WatchListener listener,
-      Runnable whenClosed) {
-    this.node = node;
+      Consumer<OpenWatch> whenAdmitted,
+      Consumer<OpenWatch> whenClosed) {
+    this.node = client.node;
+    this.whenAdmitted = whenAdmitted;
     this.client = client;
     this.memory = memory;
     this.what = what;
@@ -91,9 +113,94 @@ final class OpenWatch implements Watch {
     ranges.put(all.from(), new WatchRange(all.from(), all.to(), index));
   }
 
-  /** Sends the first poll, in a later step. */
-  void begin() {
-    node.world.after(Duration.ZERO, () -> List.copyOf(ranges.values()).forEach(this::poll));
+  /**
+   * Sends the first poll, in a later step.
+   *
+   * @param awaitsReport whether a range that has caught up rests even before its first report
+   */
+  void begin(boolean awaitsReport) {
+    if (awaitsReport) {
+      ranges.values().forEach(range -> range.reported(node.world.clock()));
+    }
+    node.world.after(Duration.ZERO, this::pollAll);
+  }
+
+  WatchTarget target() {
+    return what;
+  }
+
+  /** Whether the first poll has ended without a denial, or needs no permission. */
+  boolean isAdmitted() {
+    return isAdmitted;
+  }
+
+  private void admit() {
+    if (!isAdmitted) {
+      isAdmitted = true;
+      whenAdmitted.accept(this);
+    }
+  }
+
+  void onHints(List<Hint> hints) {
+    note(hints).stream().filter(WatchRange::isHinted).forEach(this::wake);
+  }
+
+  /** Passes hints to their ranges, and returns those. */
+  private Set<WatchRange> note(List<Hint> hints) {
+    Set<WatchRange> hinted = new LinkedHashSet<>();
+    for (Hint hint : hints) {
+      if (concerns(hint)) {
+        for (WatchRange range : rangesOf(hint)) {
+          range.hint(hint.last());
+          hinted.add(range);
+        }
+      }
+    }
+    return hinted;
+  }
+
+  private boolean concerns(Hint hint) {
+    boolean isHidden = hint.isInternal() && !what.text().startsWith(Names.INTERNAL);
+    return what.isPrefix() ? hint.mayBeginWith(what.text()) && !isHidden : hint.mayBe(what.text());
+  }
+
+  private List<WatchRange> rangesOf(Hint hint) {
+    return hint.arc()
+        .map(arc -> ranges.values().stream().filter(range -> range.arc().overlaps(arc)))
+        .orElseGet(() -> rangeOf(hint.text()).stream())
+        .toList();
+  }
+
+  /** Polls the ranges that may have changed, and confirms the others. */
+  void onReport(TimedReport report) {
+    note(report.report().hints());
+    boolean isDelivered = batches.isEmpty() && !isDelivering;
+    long asOf = node.world.now() - (node.world.clock() - report.asOf());
+    for (WatchRange range : ranges.values()) {
+      if (range.took(report) && isDelivered) {
+        range.freshAsOf(OptionalLong.of(asOf));
+      }
+    }
+    wake(WatchRange::isHinted);
+  }
+
+  void pollUnreported() {
+    long since = node.world.clock() - MAX_UNREPORTED.toNanos();
+    wake(range -> !range.isReportedSince(since));
+  }
+
+  void pollAll() {
+    wake(range -> true);
+  }
+
+  private void wake(Predicate<WatchRange> isDue) {
+    ranges.values().stream().filter(isDue).toList().forEach(this::wake);
+  }
+
+  private void wake(WatchRange range) {
+    if (!range.isPolling) {
+      poll(range);
+    }
   }
 
   @Override
@@ -111,19 +218,23 @@ final class OpenWatch implements Watch {
 
   private void poll(WatchRange range, long reserved) {
     if (!isClosed) {
-      long sentAt = node.world.now();
-      WatchMessage.WatchRequest request = range.request(what);
+      if (!node.self().isClient()) {
+        admit();
+      }
+      Sent sent = new Sent(node.world.now(), node.world.clock(), range.isConfirmed());
+      range.isPolling = true;
+      WatchMessage.WatchRequest request = range.request(what, sent.validUntil());
       client.execute(
           request.at(),
           request,
           node.deadline(TIMEOUT),
           () -> isClosed,
-          result -> onReply(range, sentAt, reserved, result));
+          result -> onReply(range, sent, reserved, result));
     }
   }
 
   private void onReply(
-      WatchRange range, long sentAt, long reserved, Result<ClientMessage.Reply> result) {
+      WatchRange range, Sent sent, long reserved, Result<ClientMessage.Reply> result) {
     Optional<Failure> denial = result.denial();
     denial.ifPresent(failure -> close());
     Optional<Consumer<Result<Watch>>> waiting = admission;
@@ -133,20 +244,41 @@ final class OpenWatch implements Watch {
     if (isClosed) {
       return;
     }
+    admit();
     reservedBytes -= reserved;
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
-        && ok.value() instanceof WatchMessage.WatchReply reply)) {
-      long rest = RETRY_DELAY.toMillis() + node.world.random().nextLong(RETRY_DELAY.toMillis());
-      node.world.after(Duration.ofMillis(rest), () -> poll(range));
+            && ok.value() instanceof WatchMessage.WatchReply reply)
+        || node.world.clock() - sent.validUntil() > 0) {
+      pollLater(range);
     } else if (batches.size() >= MAX_BATCHES || (heldBytes > 0 && !memory.fitsAhead(size(reply)))) {
       parked.add(range);
     } else if (heldBytes == 0 && !memory.fits(size(reply), reserved)) {
       pollWhenReserved(range, size(reply));
     } else {
-      take(range, sentAt, reply);
-      poll(range);
+      take(range, sent, reply);
+      proceed(range, sent, reply);
     }
     memory.release(reserved);
+  }
+
+  /** A change is often followed by more, which a long poll delivers sooner than a hint. */
+  private void proceed(WatchRange range, Sent sent, WatchMessage.WatchReply reply) {
+    boolean hasChanged = sent.isHeld() && !reply.changes().isEmpty();
+    if (!reply.all() || hasChanged || range.isHinted()) {
+      poll(range);
+    } else if (range.isReportedSince(node.world.clock() - MAX_UNREPORTED.toNanos())) {
+      range.isPolling = false;
+    } else if (sent.isHeld() && node.world.now() - sent.now() < RETRY_DELAY.toNanos()) {
+      // The leader holds as many polls as it can.
+      pollLater(range);
+    } else {
+      poll(range);
+    }
+  }
+
+  private void pollLater(WatchRange range) {
+    long rest = RETRY_DELAY.toMillis() + node.world.random().nextLong(RETRY_DELAY.toMillis());
+    node.world.after(Duration.ofMillis(rest), () -> poll(range));
   }
 
   private void pollWhenReserved(WatchRange range, long bytes) {
@@ -167,9 +299,9 @@ final class OpenWatch implements Watch {
     return bytes;
   }
 
-  private void take(WatchRange range, long sentAt, WatchMessage.WatchReply reply) {
+  private void take(WatchRange range, Sent sent, WatchMessage.WatchReply reply) {
     range
-        .took(reply)
+        .took(reply, sent.clock())
         .ifPresent(
             rest -> {
               ranges.put(rest.from(), rest);
@@ -190,7 +322,7 @@ final class OpenWatch implements Watch {
     if (reply.reset()) {
       asOf = Optional.of(OptionalLong.empty());
     } else if (reply.all()) {
-      asOf = Optional.of(OptionalLong.of(sentAt));
+      asOf = Optional.of(OptionalLong.of(sent.now()));
     }
     long bytes = events.isEmpty() ? 0 : size(reply);
     heldBytes += bytes;
@@ -262,11 +394,14 @@ final class OpenWatch implements Watch {
 
   @Override
   public OptionalLong asOf(String key) {
-    return Optional.ofNullable(ranges.floorEntry(Id.ofKey(key)))
+    return rangeOf(key).map(WatchRange::asOf).orElse(OptionalLong.empty());
+  }
+
+  private Optional<WatchRange> rangeOf(String key) {
+    Id id = Id.ofKey(key);
+    return Optional.ofNullable(ranges.floorEntry(id))
         .map(Map.Entry::getValue)
-        .filter(range -> range.arc().contains(Id.ofKey(key)))
-        .map(WatchRange::asOf)
-        .orElse(OptionalLong.empty());
+        .filter(range -> range.arc().contains(id));
   }
 
   @Override
@@ -277,7 +412,7 @@ final class OpenWatch implements Watch {
       parked.clear();
       memory.withdraw(this);
       memory.release(heldBytes + reservedBytes);
-      whenClosed.run();
+      whenClosed.accept(this);
     }
   }
 }

@@ -19,6 +19,7 @@ import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
@@ -56,6 +57,7 @@ public final class OperationServer {
     handlers.put(
         WatchMessage.WatchRequest.class,
         (sender, request, reply) -> watch(sender, (WatchMessage.WatchRequest) request, reply));
+    onLeader(HintMessage.CollectArc.class, HintMessage.CollectArc::at, RecordService::report);
     onLeader(LedgerMessage.Add.class, LedgerMessage.Add::ledger, RecordService::add);
     onLeader(LedgerMessage.Retain.class, LedgerMessage.Retain::ledger, RecordService::retain);
     onLeader(

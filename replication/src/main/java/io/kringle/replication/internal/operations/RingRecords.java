@@ -42,11 +42,14 @@ public final class RingRecords implements Records {
   private final Session session;
 
   public RingRecords(
-      ReplicationContext node, OperationClient client, Collection<RaftGroup> groups) {
+      ReplicationContext node,
+      OperationClient client,
+      HintTree hints,
+      Collection<RaftGroup> groups) {
     this.node = node;
     this.client = client;
     this.staleReads = new StaleReads(client);
-    this.watchers = new WatchClient(node, client);
+    this.watchers = new WatchClient(client, hints);
     this.groups = groups;
     this.session = new Session(node.world.random().nextLong());
   }

@@ -1,11 +1,15 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Ranges;
 import io.kringle.replication.WatchTarget;
+import io.kringle.replication.internal.hints.TimedReport;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.ring.World;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks which changes a watcher has received from one leader's range of ids.
@@ -24,6 +28,18 @@ final class WatchRange {
   private boolean confirmed;
   private OptionalLong asOf = OptionalLong.empty();
 
+  /** All changes committed before this {@link World#clock} were received; valid if confirmed. */
+  private long completeAt;
+
+  /** When the hint tree last reported on this range. */
+  private OptionalLong reportedAt = OptionalLong.empty();
+
+  /** The highest index of the hints since the last poll was sent. */
+  private long hinted = WatchMessage.WatchRequest.FROM_NOW;
+
+  /** Whether a poll is in flight or waits to be sent. */
+  boolean isPolling;
+
   WatchRange(Id from, Id to, long index) {
     this.from = from;
     this.to = to;
@@ -39,8 +55,10 @@ final class WatchRange {
     return new Arc(from, to);
   }
 
-  /** Returns the next poll. */
-  WatchMessage.WatchRequest request(WatchTarget what) {
+  /** Returns the next poll, whose response must arrive by a {@link World#clock} to be valid. */
+  WatchMessage.WatchRequest request(WatchTarget what, long validUntil) {
+    hinted = WatchMessage.WatchRequest.FROM_NOW;
+    long lagMillis = TimeUnit.NANOSECONDS.toMillis(TimedReport.stretched(validUntil - completeAt));
     return new WatchMessage.WatchRequest(
         done,
         to,
@@ -50,11 +68,12 @@ final class WatchRange {
         index,
         target,
         confirmed,
-        doneKey);
+        doneKey,
+        confirmed ? Math.max(0, Math.min(lagMillis + 1, Ranges.MAX_MILLIS)) : 0);
   }
 
   /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */
-  Optional<WatchRange> took(WatchMessage.WatchReply reply) {
+  Optional<WatchRange> took(WatchMessage.WatchReply reply, long sentAt) {
     Optional<WatchRange> rest =
         reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply));
     if (reply.reset()) {
@@ -71,7 +90,10 @@ final class WatchRange {
       target = 0;
       done = from;
       doneKey = "";
-      confirmed |= reply.all();
+      if (reply.all()) {
+        completeAt = confirmed && completeAt - sentAt > 0 ? completeAt : sentAt;
+        confirmed = true;
+      }
     } else {
       target = reply.upTo();
       done = reply.end();
@@ -85,8 +107,46 @@ final class WatchRange {
     rest.doneKey = doneKey;
     rest.confirmed = confirmed;
     rest.asOf = asOf;
+    rest.completeAt = completeAt;
+    rest.reportedAt = reportedAt;
     to = reply.arcEnd();
     return rest;
+  }
+
+  /** Notes that a watched key may have changed at an index. */
+  void hint(long changed) {
+    hinted = Math.max(hinted, changed);
+  }
+
+  /** Whether a hint calls for a poll. */
+  boolean isHinted() {
+    return hinted > index;
+  }
+
+  /**
+   * Advances by a report whose hints have been noted; returns whether it proves that the range has
+   * all changes up to the report's time. A report that leaves a gap counts as a hint.
+   */
+  boolean took(TimedReport report) {
+    Arc arc = arc();
+    if (report.isSilent(arc)) {
+      return false;
+    }
+    reported(report.receivedAt());
+    if (confirmed && completeAt - report.since(arc) < 0) {
+      hint(Long.MAX_VALUE);
+    }
+    boolean isProof = confirmed && !isHinted() && report.asOf() - completeAt > 0;
+    completeAt = isProof ? report.asOf() : completeAt;
+    return isProof;
+  }
+
+  void reported(long clock) {
+    reportedAt = OptionalLong.of(clock);
+  }
+
+  boolean isReportedSince(long clock) {
+    return reportedAt.isPresent() && reportedAt.getAsLong() - clock > 0;
   }
 
   /** Whether the watch has caught up at least once since its last reset. */
@@ -95,7 +155,9 @@ final class WatchRange {
   }
 
   void freshAsOf(OptionalLong moment) {
-    asOf = moment;
+    boolean isOlder =
+        asOf.isPresent() && moment.isPresent() && moment.getAsLong() - asOf.getAsLong() < 0;
+    asOf = isOlder ? asOf : moment;
   }
 
   /** Returns the time before which all commits were delivered and acknowledged. */

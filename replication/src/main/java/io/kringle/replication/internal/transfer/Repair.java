@@ -212,6 +212,7 @@ public final class Repair {
     ArcStorage.Batch batch = node.storage.batch();
     removeOwn(part, reply, batch);
     node.keyIndex.putRecords(batch, reply.records());
+    node.history.interrupt(replica.range());
     node.storage.commit(batch, replica::checked);
     if (!replica.isAlive()) {
       return;

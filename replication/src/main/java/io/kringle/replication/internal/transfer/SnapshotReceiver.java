@@ -140,6 +140,7 @@ public final class SnapshotReceiver {
     node.keyIndex.putRecords(batch, chunk.records());
     if (chunk.last()) {
       replica.installed();
+      node.history.interrupt(replica.range());
       node.world.report(replica.event("snapshot-installed"));
     } else {
       replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
