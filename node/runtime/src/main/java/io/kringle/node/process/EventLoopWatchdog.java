@@ -51,6 +51,7 @@ final class EventLoopWatchdog {
   // Written on the event loop.
   private final AtomicLong since = new AtomicLong(IDLE);
   private final AtomicReference<Object> holder = new AtomicReference<>("");
+  private final AtomicLong stepNanos = new AtomicLong();
   private volatile @Nullable Thread loop;
 
   // Guarded by this object.
@@ -72,6 +73,12 @@ final class EventLoopWatchdog {
   private long lastHeldNanos;
   private @Nullable Hold worst;
 
+  /** The loop's busy time, and its CPU time and time in steps, as of the last {@link #measure}. */
+  private long busyNanos;
+
+  private long measuredProcessorNanos;
+  private long measuredStepNanos;
+
   /**
    * A step that took too long. Its start time identifies it; {@code nanos} is its duration so far.
    */
@@ -88,7 +95,7 @@ final class EventLoopWatchdog {
   /**
    * Creates a watchdog.
    *
-   * @param processor returns a thread's CPU time in nanoseconds
+   * @param processor returns a thread's CPU time in nanoseconds, or -1 if that is unknown
    * @param log receives a line for each hold, at most one a second
    */
   EventLoopWatchdog(LongSupplier nanos, ToLongFunction<Thread> processor, Consumer<String> log) {
@@ -105,7 +112,7 @@ final class EventLoopWatchdog {
     boolean isKnown = threads.isThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled();
     return new EventLoopWatchdog(
         System::nanoTime,
-        thread -> isKnown ? threads.getThreadCpuTime(thread.getId()) : System.nanoTime(),
+        thread -> isKnown ? threads.getThreadCpuTime(thread.getId()) : -1,
         EventLog.TO_SLF4J);
   }
 
@@ -124,6 +131,7 @@ final class EventLoopWatchdog {
   }
 
   void end() {
+    stepNanos.setRelease(stepNanos.getPlain() + nanos.getAsLong() - since.getPlain());
     since.setRelease(IDLE);
   }
 
@@ -183,7 +191,9 @@ final class EventLoopWatchdog {
    */
   private boolean isStarved(Thread thread, long now) {
     long worked = processor.applyAsLong(thread) - workedBefore;
-    if (2 * worked >= now - firstSeenAt || thread.getState() != Thread.State.RUNNABLE) {
+    if (workedBefore < 0
+        || 2 * worked >= now - firstSeenAt
+        || thread.getState() != Thread.State.RUNNABLE) {
       return false;
     }
     StackTraceElement[] frames = thread.getStackTrace();
@@ -274,10 +284,29 @@ final class EventLoopWatchdog {
                 known.what()));
   }
 
-  /** Adds how often and how long the loop was held, and the longest hold of the last minute. */
+  /**
+   * Returns the total time for which the loop was busy. Its CPU time omits the waits within steps,
+   * and the time in steps omits the work on sockets, so each interval counts with the larger one.
+   */
+  private Duration busyTime() {
+    Thread thread = loop;
+    long worked =
+        thread == null ? 0 : Math.max(measuredProcessorNanos, processor.applyAsLong(thread));
+    long stepped = stepNanos.getAcquire();
+    busyNanos += Math.max(worked - measuredProcessorNanos, stepped - measuredStepNanos);
+    measuredProcessorNanos = worked;
+    measuredStepNanos = stepped;
+    return Duration.ofNanos(busyNanos);
+  }
+
+  /**
+   * Adds how long the loop was busy, how often and how long it was held, and the longest hold of
+   * the last minute.
+   */
   synchronized void measure(MetricsSnapshot metrics) {
     Hold known = worst;
     metrics
+        .counter("loop.busy.seconds", busyTime())
         .counter("loop.held", holds)
         .counter("loop.held.seconds", Duration.ofNanos(heldNanos))
         .gauge(

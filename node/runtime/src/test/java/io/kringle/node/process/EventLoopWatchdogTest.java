@@ -51,6 +51,29 @@ final class EventLoopWatchdogTest {
     return metrics.counters().get("kringle.loop.held").longValue();
   }
 
+  private double busySeconds() {
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    watch.measure(metrics);
+    return metrics.counters().get("kringle.loop.busy.seconds").doubleValue();
+  }
+
+  @Test
+  void busyTimeIncludesWaitsWithinStepsAndWorkBetweenThemButNoIdleTime() {
+    isStarved = true;
+    watch.begin(step("waits for a disk"), now);
+    pass(Duration.ofSeconds(2));
+    watch.end();
+    pass(Duration.ofSeconds(10));
+    assertThat(busySeconds()).isEqualTo(2);
+
+    watch.begin(step("computes"), now);
+    pass(Duration.ofSeconds(1));
+    watch.end();
+    pass(Duration.ofSeconds(10));
+    worked += Duration.ofSeconds(3).toNanos();
+    assertThat(busySeconds()).isEqualTo(5);
+  }
+
   @Test
   void shortStepsCauseNoWarning() {
     for (int i = 0; i < 100; i++) {
