@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class DiskBenchmark {
   private static final String DEFAULTS =
       "--parts cached,uncached --records 1000000 --cache-mib 32 --memtable-mib 16 --in-flight 128"
-          + " --warm-up 5 --rounds 3 --millis 4000 --baseline 0,0";
+          + " --insert-seconds 240 --warm-up 5 --rounds 3 --millis 4000 --baseline 0,0";
 
   private static final int CACHED_KEYS = 10_000;
   private static final double BASELINE_TARGET = 0.95;

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  */
 final class UncachedBenchmark {
   private static final int VALUE_BYTES = 1_000;
+  private static final int INSERT_SLICE = 20_000;
   private static final double RATE_TARGET = 0.4;
   private static final double LATENCY_TARGET = 3;
 
@@ -36,6 +37,7 @@ final class UncachedBenchmark {
   private final SlowDisk disk;
   private final Kringle client;
   private final List<Probe> probes = new ArrayList<>();
+  private int records;
 
   /** An operation on the name with a given number. */
   private record Probe(String name, IntFunction<CompletionStage<?>> operation) {}
@@ -77,11 +79,17 @@ final class UncachedBenchmark {
     }
   }
 
+  /** Inserts the records, or as many as the time allows. */
   private void insert() throws IOException, InterruptedException {
-    int records = options.number("records");
+    int wanted = options.number("records");
     long before = WrittenBytes.total();
     long begin = System.nanoTime();
-    Load.preload(records, number -> put(DiskBenchmark.key(number)));
+    while (records < wanted
+        && System.nanoTime() - begin < options.seconds("insert-seconds").toNanos()) {
+      int first = records;
+      records = Math.min(wanted, first + INSERT_SLICE);
+      Load.preload(records - first, number -> put(DiskBenchmark.key(first + number)));
+    }
     new ResultLine()
         .add(
             "what=insert records=%d rate=%.0f",
@@ -119,7 +127,7 @@ final class UncachedBenchmark {
   }
 
   private String randomKey() {
-    return DiskBenchmark.key(ThreadLocalRandom.current().nextInt(options.number("records")));
+    return DiskBenchmark.key(ThreadLocalRandom.current().nextInt(records));
   }
 
   private boolean compare(String what, Supplier<CompletionStage<?>> operation)
