@@ -81,6 +81,14 @@ public interface ArcStorage {
    */
   StorageSpace space();
 
+  /**
+   * Returns how far the engine is behind with its background work. It must still accept commits at
+   * every level, without blocking. Called after every turn that writes, so it must be cheap.
+   */
+  default WritePressure pressure() {
+    return WritePressure.NONE;
+  }
+
   /** Returns the approximate size of all stored data; empty if the engine does not know it. */
   default OptionalLong storedBytes() {
     return OptionalLong.empty();

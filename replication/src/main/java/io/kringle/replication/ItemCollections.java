@@ -39,11 +39,12 @@ public interface ItemCollections {
   /** The maximum size of an encoded request or reply. With its envelope, it can be routed. */
   int MAX_MESSAGE_BYTES = 975 * 1024;
 
-  /** The rejection of a change while too many others are pending, which soon passes. */
+  /** The rejection of a change while too many others are pending, or the disks are behind. */
   Failure BUSY =
       Failure.of(
           Failure.Kind.OVERLOADED,
-          "too many changes are pending at the leader of the key range; retry later");
+          "too many changes are pending at the leader of the key range, or the disks of its"
+              + " replicas are behind; retry later");
 
   /**
    * Sends a request to the handler at the collection's leader. The request may arrive several

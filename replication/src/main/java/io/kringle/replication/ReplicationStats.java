@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -19,6 +20,7 @@ import java.util.List;
  * @param restoring current number of replicas whose restore is unfinished
  * @param criticalZones the zones whose loss would make an arc led here unavailable
  * @param space current space of the storage
+ * @param writePressure total time under {@link WritePressure}
  */
 public record ReplicationStats(
     int arcs,
@@ -34,4 +36,5 @@ public record ReplicationStats(
     int backupSnapshots,
     int restoring,
     List<String> criticalZones,
-    StorageSpace space) {}
+    StorageSpace space,
+    Duration writePressure) {}

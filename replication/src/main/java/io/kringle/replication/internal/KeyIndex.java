@@ -3,7 +3,6 @@ package io.kringle.replication.internal;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -112,7 +111,7 @@ public final class KeyIndex {
   }
 
   private void step() {
-    isRunning = !dropped.isEmpty() && node.spaceLevel() != SpaceLevel.FULL;
+    isRunning = !dropped.isEmpty() && node.acceptsBulkWrites();
     if (isRunning) {
       ArcStorage.Batch batch = node.storage.batch();
       prune(batch);

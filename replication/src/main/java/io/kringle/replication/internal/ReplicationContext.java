@@ -6,6 +6,7 @@ import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.hints.ChangeHistory;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
@@ -43,6 +44,7 @@ public final class ReplicationContext {
   public final ArcStorage storage;
   public final Journal journal;
   public final ChangeHistory history;
+  public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex = new KeyIndex(this);
   public final SetAsideReplicas setAside = new SetAsideReplicas(this);
@@ -125,6 +127,7 @@ public final class ReplicationContext {
     this.collectionHandlers = new CollectionHandlers(world);
     this.history = new ChangeHistory(world);
     this.journal = new Journal(world, storage);
+    this.pressure = new PressureMonitor(world, storage);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);
@@ -163,6 +166,11 @@ public final class ReplicationContext {
 
   public SpaceLevel spaceLevel() {
     return space.level();
+  }
+
+  /** Whether background work, such as a snapshot, may write now. */
+  public boolean acceptsBulkWrites() {
+    return spaceLevel() != SpaceLevel.FULL && pressure.level() != WritePressure.STALLED;
   }
 
   public Peer self() {

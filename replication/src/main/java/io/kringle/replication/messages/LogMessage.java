@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.FieldRanges;
 import java.util.List;
@@ -71,6 +72,7 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param leased whether the member has granted the requested lease
    * @param mergeable whether the member has all records, and so can take part in a merge
    * @param exhausted whether its storage rejects even values that the leader has accepted
+   * @param pressure how far its storage is behind with earlier writes
    */
   record AppendReply(
       long arc,
@@ -84,7 +86,8 @@ public sealed interface LogMessage extends ReplicationMessage {
       Optional<DiskState> disk,
       boolean leased,
       boolean mergeable,
-      boolean exhausted)
+      boolean exhausted,
+      WritePressure pressure)
       implements LogMessage, Promise {
     public AppendReply {
       FieldRanges.sameLineage(generation, term);
@@ -107,7 +110,8 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.of(state),
           leased,
           mergeable,
-          exhausted);
+          exhausted,
+          pressure);
     }
 
     /** The index that a member without any state of the arc reports. */

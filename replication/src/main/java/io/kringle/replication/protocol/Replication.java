@@ -395,7 +395,8 @@ public final class Replication {
         server.openSnapshots(),
         groups.restoring(),
         groups.criticalZones(),
-        node.space());
+        node.space(),
+        node.pressure.total());
   }
 
   /** Checks the invariants that hold between steps; throws IllegalStateException otherwise. */

@@ -7,6 +7,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -36,6 +37,7 @@ public final class Disk {
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
   private SpaceLevel level = SpaceLevel.OK;
+  private WritePressure pressure = WritePressure.NONE;
   private long limitBytes;
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();
@@ -50,6 +52,15 @@ public final class Disk {
   /** How much it takes from now on. */
   void level(SpaceLevel left) {
     level = left;
+  }
+
+  void pressure(WritePressure reported) {
+    pressure = reported;
+  }
+
+  /** Returns the size of the records and logs. */
+  long bytes() {
+    return opened.orElseThrow().bytes();
   }
 
   /** Measures the records and logs against a limit from now on, as the memory engine does. */
@@ -334,6 +345,11 @@ public final class Disk {
       return limitBytes == 0
           ? StorageSpace.Disk.of(level)
           : new StorageSpace.Memory(tables.bytes(), limitBytes, limitBytes * 5 / 4);
+    }
+
+    @Override
+    public WritePressure pressure() {
+      return pressure;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.transfer.Transfers;
@@ -202,7 +203,8 @@ final class SenderVerificationTest {
             Optional.empty(),
             false,
             false,
-            false);
+            false,
+            WritePressure.NONE);
       }
     },
     STANDING {

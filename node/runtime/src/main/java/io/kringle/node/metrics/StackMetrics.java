@@ -104,6 +104,7 @@ public final class StackMetrics {
         .counter("replication.sent", stats.sent())
         .counter("replication.damaged", stats.damaged())
         .counter("replication.recovered", stats.recovered())
+        .counter("storage.write.pressure.seconds", stats.writePressure())
         .gauge("replication.writable", stats.space().level() == SpaceLevel.OK ? 1 : 0);
     double used = 0;
     double limit = 0;

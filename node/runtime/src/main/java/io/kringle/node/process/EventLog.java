@@ -41,6 +41,7 @@ final class EventLog {
           "blob-expired",
           "blobs-left-behind",
           "disk-full",
+          "writes-delayed",
           "memory-full",
           "reservation-refused",
           "relay-refused",

@@ -8,8 +8,8 @@ import io.kringle.common.settings.SettingsReader;
  * The memory limits of RocksDB.
  *
  * @param cacheBytes size of the block cache, 1 MiB to 1 TiB
- * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; the log and the records have two each,
- *     and the key index has one more
+ * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; a node normally has up to five, and
+ *     about eight while its disk is behind
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MIN_BYTES = 1L << 20;

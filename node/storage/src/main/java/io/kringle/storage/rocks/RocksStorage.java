@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.WritePressure;
 import io.kringle.ring.Arc;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
@@ -47,13 +48,17 @@ import org.rocksdb.WALRecoveryMode;
  * reopened. A failed read throws {@link UncheckedIOException}.
  *
  * <p>Not thread-safe, except for {@link #syncs()}. With {@link Durability#FSYNC}, a dedicated
- * thread waits for the disk. A commit may stall when RocksDB cannot flush fast enough.
+ * thread waits for the disk. A commit never waits for a flush or a compaction, so callers must heed
+ * {@link #pressure}.
  */
 public final class RocksStorage extends TableStorage implements SyncMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
   private static final long MEASURE_BYTES = 1 << 20;
 
   private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The backlog is measured again after this time. */
+  private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** A compaction that leaves less than the reserve divided by this is cancelled. */
   private static final int CRITICAL_DIVISOR = 8;
@@ -62,6 +67,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
   private final RocksTables tables;
   private final RecordCache records = new RecordCache();
   private final RocksReclaimer reclaimer;
+  private final WriteThrottle throttle;
   private final long reserveBytes;
   private final Executor step;
   private final Optional<ExecutorService> syncThread;
@@ -77,6 +83,8 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
   private long freeBytes;
   private long measuredAt = System.nanoTime() - MEASURE_NANOS;
   private long measuredAtBytes;
+  private WriteThrottle.Backlog backlog = WriteThrottle.Backlog.NONE;
+  private long backlogAt = System.nanoTime() - BACKLOG_NANOS;
 
   private RocksStorage(Path directory, RocksTables tables, StorageOptions options) {
     this.directory = directory;
@@ -85,6 +93,8 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
     this.reclaimer =
         new RocksReclaimer(tables, () -> directory.toFile().getUsableSpace() < criticalBytes);
+    this.throttle =
+        new WriteThrottle(options.settings(RocksMemory.class).memtableBytes(), System.nanoTime());
     this.step = options.step();
     this.durableSequence = tables.sequence();
     this.syncThread =
@@ -265,6 +275,27 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     return space;
   }
 
+  /** After a failure there is no pressure, so that writers get the error instead of waiting. */
+  @Override
+  public WritePressure pressure() {
+    long now = System.nanoTime();
+    if (now - backlogAt >= BACKLOG_NANOS && !closed) {
+      backlogAt = now;
+      unlessFaulty(() -> measureBacklog(now));
+    }
+    return fault.isPresent()
+        ? WritePressure.NONE
+        : throttle.pressure(backlog, tables.writtenBytes(), now);
+  }
+
+  private void measureBacklog(long now) throws RocksDBException {
+    backlog = tables.backlog();
+    if (throttle.pressure(backlog, tables.writtenBytes(), now) != WritePressure.NONE) {
+      // A failed flush leaves its backlog forever, and RocksDB reports it only to a writer.
+      tables.write(List.of());
+    }
+  }
+
   @Override
   public View view() {
     checkOpen();
@@ -325,6 +356,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
     return new UncheckedIOException(
         RocksDamage.isDamage(e) ? new DamagedStorageException(what, e) : new IOException(what, e));
+  }
+
+  /** For tests. */
+  RocksTables tables() {
+    return tables;
   }
 
   private void checkOpen() {

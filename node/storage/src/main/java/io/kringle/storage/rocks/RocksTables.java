@@ -207,6 +207,27 @@ final class RocksTables implements AutoCloseable {
         + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
   }
 
+  WriteThrottle.Backlog backlog() throws RocksDBException {
+    long unflushedBytes = 0;
+    int level0Files = 0;
+    long uncompactedBytes = 0;
+    for (ColumnFamilyHandle family : families.subList(1, families.size())) {
+      unflushedBytes +=
+          database.getLongProperty(family, "rocksdb.cur-size-all-mem-tables")
+              - database.getLongProperty(family, "rocksdb.cur-size-active-mem-table");
+      String files = database.getProperty(family, "rocksdb.num-files-at-level0");
+      level0Files = Math.max(level0Files, Integer.parseInt(files));
+      uncompactedBytes +=
+          database.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes");
+    }
+    return new WriteThrottle.Backlog(unflushedBytes, level0Files, uncompactedBytes);
+  }
+
+  /** For tests, which pause its background work. */
+  RocksDB database() {
+    return database;
+  }
+
   boolean hasOpenViews() {
     return openViews > 0;
   }

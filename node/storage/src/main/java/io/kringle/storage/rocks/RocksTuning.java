@@ -23,7 +23,13 @@ import org.rocksdb.WriteOptions;
 /** Builds RocksDB's options from {@link RocksMemory} and constants. */
 final class RocksTuning implements AutoCloseable {
   private static final long META_MEMTABLE_BYTES = 1L << 20;
-  private static final int MEMTABLES = 2;
+
+  /**
+   * A number of memtables, or of files in level 0, that is out of reach. RocksDB would block the
+   * event loop at its limits, so {@link WriteThrottle} enforces them instead.
+   */
+  private static final int UNLIMITED = 1 << 16;
+
   private static final double BLOOM_BITS_PER_KEY = 10;
   private static final double MEMTABLE_FILTER_SHARE = 0.01;
 
@@ -31,7 +37,7 @@ final class RocksTuning implements AutoCloseable {
    * Bounds the write-ahead logs, in memtables. The metadata changes rarely; without this bound its
    * memtable would pin old write-ahead logs forever.
    */
-  private static final int MEMTABLES_IN_WAL = 2 * MEMTABLES;
+  private static final int MEMTABLES_IN_WAL = 4;
 
   /**
    * The size of the first level, and of the input of one compaction, in memtables. A compaction
@@ -100,7 +106,11 @@ final class RocksTuning implements AutoCloseable {
               case KEYS -> memtableBytes / KEYS_MEMTABLES;
               case LOG, RECORDS -> memtableBytes;
             })
-        .setMaxWriteBufferNumber(table == Table.KEYS ? KEYS_MEMTABLES : MEMTABLES)
+        .setMaxWriteBufferNumber(UNLIMITED)
+        .setLevel0SlowdownWritesTrigger(UNLIMITED)
+        .setLevel0StopWritesTrigger(UNLIMITED)
+        .setSoftPendingCompactionBytesLimit(0)
+        .setHardPendingCompactionBytesLimit(0)
         // The write of a new key first looks for its record, in vain.
         .setMemtablePrefixBloomSizeRatio(table == Table.RECORDS ? MEMTABLE_FILTER_SHARE : 0)
         .setMemtableWholeKeyFiltering(true)

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.Configuration;
@@ -30,6 +31,9 @@ public final class Follower {
 
   private long round;
   private boolean replyDue;
+
+  /** The pressure in the last reply. */
+  private WritePressure reported = WritePressure.NONE;
 
   public Follower(
       Replica replica, RoleTransitions roles, LogApplier applier, RecordConsistency consistency) {
@@ -80,7 +84,7 @@ public final class Follower {
           replica);
       return;
     }
-    List<Entry> taken = withinSpace(entries.get());
+    List<Entry> taken = acceptable(entries.get());
     take(append, taken);
     verified = Math.max(verified, append.previous() + taken.size());
     round = Math.max(round, append.round());
@@ -183,11 +187,14 @@ public final class Follower {
     return entry.term() >= 0 && entry.term() <= term && isOfMembers;
   }
 
-  /** With a full disk, returns only the entries before the first one that adds data. */
-  private List<Entry> withinSpace(List<Entry> entries) {
+  /** Returns the entries before the first one that a full or stalled storage cannot take. */
+  private List<Entry> acceptable(List<Entry> entries) {
+    boolean isFull = replica.node.spaceLevel() == SpaceLevel.FULL;
+    boolean isStalled = replica.node.pressure.level() == WritePressure.STALLED;
     int count = 0;
     while (count < entries.size()
-        && (replica.node.spaceLevel() != SpaceLevel.FULL || !entries.get(count).hasValue())) {
+        && !(isFull && entries.get(count).hasValue())
+        && !(isStalled && entries.get(count).changesRecords())) {
       count++;
     }
     return entries.subList(0, count);
@@ -219,6 +226,13 @@ public final class Follower {
     }
   }
 
+  /** Tells a leader that knows of a higher pressure. It learns of a rise with the next reply. */
+  public void pressureFell() {
+    if (replica.node.pressure.level().isBelow(reported)) {
+      spaceChanged();
+    }
+  }
+
   /** Tells the leader that the space level has changed. */
   public void spaceChanged() {
     if (replica.leader().isEmpty() || replica.isLeader()) {
@@ -233,6 +247,7 @@ public final class Follower {
   }
 
   private void reply(Peer to, boolean accepted, long index, long ofRound) {
+    reported = replica.node.pressure.level();
     replica.node.send(
         to,
         new LogMessage.AppendReply(
@@ -247,6 +262,7 @@ public final class Follower {
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
-            replica.node.spaceLevel() == SpaceLevel.FULL));
+            replica.node.spaceLevel() == SpaceLevel.FULL,
+            reported));
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -127,10 +128,13 @@ public final class Leadership {
     return replica.configuration().merging().isPresent();
   }
 
-  /** Polls the members that are out of space. */
+  /**
+   * Polls the members that are out of space or under write pressure, in case their news is lost.
+   */
   public void pollSpace() {
     for (MemberProgress progress : members.others()) {
-      if (!progress.hasSpace && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
+      boolean isLimited = !progress.hasSpace || progress.pressure != WritePressure.NONE;
+      if (isLimited && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
         replicator.sendEmpty(progress);
       }
     }

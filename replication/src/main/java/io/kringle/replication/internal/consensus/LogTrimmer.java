@@ -43,7 +43,7 @@ final class LogTrimmer {
   }
 
   void applied(long index, Entry entry) {
-    if (entry.targetId().isPresent() || entry.isDelete()) {
+    if (entry.changesRecords()) {
       lastData = index;
     }
     if (entry.isDelete()) {

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.replication.WritePressure;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -56,6 +57,8 @@ public final class MemberProgress {
   /** Whether its storage rejects even values that the leader has accepted. */
   boolean exhausted;
 
+  WritePressure pressure = WritePressure.NONE;
+
   /** Whether it can take part in a merge. */
   boolean mergeable;
 
@@ -70,7 +73,7 @@ public final class MemberProgress {
 
   Optional<SnapshotTransfer> snapshot = Optional.empty();
 
-  /** Whether the member has installed a snapshot, but still lacks the log after it. */
+  /** Whether the member lacks much of the log, after a snapshot, an absence or a write stall. */
   boolean catchingUp;
 
   private final Deque<Long> inFlight = new ArrayDeque<>();

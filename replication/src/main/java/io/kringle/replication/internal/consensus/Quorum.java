@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
@@ -111,6 +112,12 @@ public final class Quorum {
   /** Whether this node and a majority can store values. */
   public boolean haveSpace() {
     return node.spaceLevel() == SpaceLevel.OK && agree(progress -> progress.hasSpace);
+  }
+
+  /** Whether the write pressure is below a level, here and at a live majority. */
+  public boolean arePressuresBelow(WritePressure limit) {
+    return node.pressure.level().isBelow(limit)
+        && agree(progress -> progress.pressure.isBelow(limit) && !node.isGone(progress.peer));
   }
 
   /** Returns whether every other member accepts new data. */

@@ -1,9 +1,11 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.Entry;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -92,11 +94,14 @@ final class Replicator {
     return replica.configurations.lastFor(progress.peer, replica.commit(), replica.log.last());
   }
 
-  /** Whether the member has space for the next entry, if the log still has that entry. */
+  /** Whether the member's storage takes the next entry, if the log still has that entry. */
   private boolean acceptsNext(MemberProgress progress) {
-    return !progress.exhausted
-        || progress.next <= replica.log.base()
-        || !replica.log.entry(progress.next).hasValue();
+    boolean isStalled = progress.pressure == WritePressure.STALLED;
+    if ((!progress.exhausted && !isStalled) || progress.next <= replica.log.base()) {
+      return true;
+    }
+    Entry next = replica.log.entry(progress.next);
+    return isStalled ? !next.changesRecords() : !next.hasValue();
   }
 
   /** Sends only the commit index and the current round. */
@@ -146,6 +151,7 @@ final class Replicator {
     progress.knownCommit = Math.max(progress.knownCommit, reply.commit());
     progress.hasSpace = reply.hasSpace();
     progress.exhausted = reply.exhausted();
+    progress.pressure = reply.pressure();
     progress.mergeable = reply.mergeable();
     if (reply.accepted()) {
       progress.accepted(reply.index());
@@ -157,6 +163,12 @@ final class Replicator {
       if (progress.next > lastFor(progress)) {
         sendEmpty(progress);
       }
+    }
+    if (progress.pressure == WritePressure.STALLED && progress.match > 0) {
+      // The member drops the entries in flight. The log is kept, because a snapshot would cost its
+      // storage far more.
+      progress.probeFrom(progress.match + 1);
+      progress.catchingUp = true;
     }
   }
 

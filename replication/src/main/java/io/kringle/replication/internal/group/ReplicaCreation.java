@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -181,7 +182,8 @@ public final class ReplicaCreation {
             Optional.empty(),
             false,
             false,
-            !hasSpace));
+            !hasSpace,
+            WritePressure.NONE));
   }
 
   private boolean isFree(SnapshotMessage.InstallSnapshot offer) {

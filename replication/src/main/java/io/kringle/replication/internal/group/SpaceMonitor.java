@@ -6,7 +6,10 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.ring.Event;
 import java.util.List;
 
-/** Monitors free storage space, reports changes, and makes replicas free some when it is low. */
+/**
+ * Monitors the free space and the write pressure of the storage, reports changes, and makes
+ * replicas free space when it is low.
+ */
 public final class SpaceMonitor {
   private final ReplicationContext node;
   private final RaftGroups groups;
@@ -19,6 +22,7 @@ public final class SpaceMonitor {
   /** Measures after each write from now on: a fast client fills a heap within one tick. */
   public void start() {
     node.journal.afterWrite(this::measure);
+    node.pressure.onRelief(() -> groups.all().forEach(group -> group.follower.pressureFell()));
   }
 
   /** Runs the periodic check. */
@@ -32,6 +36,7 @@ public final class SpaceMonitor {
   }
 
   private void measure() {
+    node.pressure.measure();
     SpaceLevel before = node.spaceLevel();
     node.setSpace(node.storage.space());
     if (node.spaceLevel() == before) {

@@ -1,9 +1,11 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.Quorum;
 import io.kringle.replication.internal.consensus.Replica;
@@ -26,7 +28,8 @@ import java.util.function.Consumer;
 
 /**
  * Tracks the operations that the leader has appended but not yet applied, in log order. Beyond
- * {@value #MAX_PENDING} operations or about {@value #MAX_BYTES} bytes, callers must retry.
+ * {@value #MAX_PENDING} operations or about {@value #MAX_BYTES} bytes, and under {@link
+ * WritePressure}, callers must retry.
  */
 final class Proposals {
   private static final int MAX_PENDING = 4_096;
@@ -157,7 +160,19 @@ final class Proposals {
       return Optional.of(outOfSpace());
     }
     boolean isFull = inOrder.size() >= MAX_PENDING || bytes >= MAX_BYTES;
-    return isFull ? Optional.of(new ClientMessage.Busy()) : Optional.empty();
+    return isFull || !members.arePressuresBelow(delayingPressure(entry))
+        ? Optional.of(new ClientMessage.Busy())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the pressure from which an entry must wait. Leases are small, and others wait for them.
+   */
+  private static WritePressure delayingPressure(Entry entry) {
+    boolean isLease =
+        entry instanceof Entry.ChangeCollection change
+            && CollectionKind.of(change.collection()).equals(CollectionKind.LEASES);
+    return entry.hasValue() && !isLease ? WritePressure.HIGH : WritePressure.STALLED;
   }
 
   private ClientMessage.OutOfSpace outOfSpace() {

@@ -199,7 +199,8 @@ final class ClientOperation extends Deadline {
       refusal =
           Failure.of(
               Failure.Kind.OVERLOADED,
-              "the node that leads the key's range has too many pending operations; retry later");
+              "the node that leads the key's range has too many pending operations, or the disks of"
+                  + " its replicas are behind; retry later");
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
       refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));

@@ -1,7 +1,6 @@
 package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Follower;
 import io.kringle.replication.internal.consensus.LogApplier;
@@ -91,7 +90,7 @@ public final class SnapshotReceiver {
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
     replica.whenSaved(() -> reply(from, chunk.index(), chunk.indexTerm()));
-    if (isNext && node.spaceLevel() != SpaceLevel.FULL && isIntact(chunk)) {
+    if (isNext && node.acceptsBulkWrites() && isIntact(chunk)) {
       store(chunk);
     }
   }

@@ -37,6 +37,11 @@ public sealed interface Entry extends Message {
                 || put.write().is(Edit.RaiseFence.class)));
   }
 
+  /** Returns whether the entry adds, changes or removes data. */
+  default boolean changesRecords() {
+    return isDelete() || targetId().isPresent();
+  }
+
   /** Returns whether the entry removes data. */
   default boolean isDelete() {
     return this instanceof Expire

@@ -4,6 +4,7 @@ import static io.kringle.replication.internal.ReplicaFixture.ARC;
 import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ElectionMessage;
@@ -70,7 +71,19 @@ final class LeadershipTest {
     leadership.appended(
         member,
         new LogMessage.AppendReply(
-            ARC, 1, 2, true, index, 0, round, true, Optional.empty(), leased, false, false));
+            ARC,
+            1,
+            2,
+            true,
+            index,
+            0,
+            round,
+            true,
+            Optional.empty(),
+            leased,
+            false,
+            false,
+            WritePressure.NONE));
   }
 
   /** A round begins now, and one member grants the lease in its answer. */
@@ -197,7 +210,19 @@ final class LeadershipTest {
     leadership.appended(
         A,
         new LogMessage.AppendReply(
-            ARC, 1, 2, true, 3, 3, 1, true, Optional.empty(), true, false, false));
+            ARC,
+            1,
+            2,
+            true,
+            3,
+            3,
+            1,
+            true,
+            Optional.empty(),
+            true,
+            false,
+            false,
+            WritePressure.NONE));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
     assertThat(leadership.lease.isHeld()).isFalse();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.replication.Write;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -103,7 +104,19 @@ final class ReplicatorTest {
     replicator.onAppendReply(
         member,
         new LogMessage.AppendReply(
-            ARC, 1, 2, accepted, index, 0, 0, hasSpace, Optional.empty(), false, false, !hasSpace));
+            ARC,
+            1,
+            2,
+            accepted,
+            index,
+            0,
+            0,
+            hasSpace,
+            Optional.empty(),
+            false,
+            false,
+            !hasSpace,
+            WritePressure.NONE));
   }
 
   @Test

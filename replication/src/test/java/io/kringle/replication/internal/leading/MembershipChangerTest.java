@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.RecordConsistency;
@@ -105,7 +106,8 @@ final class MembershipChangerTest {
             Optional.empty(),
             false,
             false,
-            false));
+            false,
+            WritePressure.NONE));
   }
 
   /** The numbers of the voters, and after a plus those of the learners. */

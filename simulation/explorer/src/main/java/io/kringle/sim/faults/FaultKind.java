@@ -32,7 +32,7 @@ public enum FaultKind {
   REORDERING,
   /** Links are cut: random links, one direction, all links of a node, or between two groups. */
   PARTITION,
-  /** A disk commits slowly. */
+  /** A disk commits slowly, or its flushes and compactions fall behind. */
   SLOW_DISK,
   /** A disk reports that it is full, or writes fail without warning. */
   FULL_DISK,

@@ -1,6 +1,7 @@
 package io.kringle.sim.stack;
 
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** Injects disk faults into a simulation: slow disks, full disks and flipped bits. */
+/** Injects disk faults into a simulation: slow disks, write stalls, full disks and flipped bits. */
 record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);
@@ -24,6 +25,7 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
     return List.of(
         new Fault(FaultKind.SLOW_DISK, () -> slow(1)),
         new Fault(FaultKind.SLOW_DISK, () -> slow(several())),
+        new Fault(FaultKind.SLOW_DISK, () -> stall(context.random().between(1, MAX_VICTIMS))),
         new Fault(FaultKind.FULL_DISK, () -> fill(1)),
         new Fault(FaultKind.FULL_DISK, () -> fill(several())),
         new Fault(FaultKind.FULL_DISK, () -> refuse(1)),
@@ -50,6 +52,18 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
       log(victim, "takes " + time.toMillis() + " ms", duration);
       victim.disk().delay(time);
       context.after(duration, () -> victim.disk().delay(SimulatedDisk.QUICK));
+    }
+  }
+
+  /** Makes disks report that their flushes or compactions are behind. */
+  private void stall(int count) {
+    for (SimulatedProcess<StackNode> victim : some(count)) {
+      WritePressure level =
+          context.random().chance(0.5) ? WritePressure.HIGH : WritePressure.STALLED;
+      Duration duration = duration();
+      log(victim, "reports the write pressure " + level, duration);
+      victim.disk().pressure(level);
+      context.after(duration, () -> victim.disk().pressure(WritePressure.NONE));
     }
   }
 
@@ -113,6 +127,7 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
   void restore() {
     for (SimulatedProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);
+      process.disk().pressure(WritePressure.NONE);
       process.disk().spaceLevel(SpaceLevel.OK);
       relieve(process);
     }

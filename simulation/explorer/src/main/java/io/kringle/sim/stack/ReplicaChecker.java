@@ -57,6 +57,10 @@ record ReplicaChecker(SimulatedCluster<StackNode> ring, SimulatedNetwork network
       Peer asker, ArcStatus arc, Map<Peer, SimulatedProcess<StackNode>> awake) {
     List<Peer> connected = new ArrayList<>();
     for (Peer member : arc.members()) {
+      if (awake.containsKey(member) && awake.get(member).disk().isBehind()) {
+        // It may be or become the leader, and then delays all writes.
+        return false;
+      }
       boolean reachable =
           awake.containsKey(member)
               && awake.get(member).disk().takesValues()

@@ -6,6 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.WritePressure;
 import io.kringle.ring.World;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.ChangeBatch;
@@ -47,6 +48,7 @@ public final class SimulatedDisk {
   private Duration delay = QUICK;
   private boolean full;
   private SpaceLevel spaceLevel = SpaceLevel.OK;
+  private WritePressure pressure = WritePressure.NONE;
 
   /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
   private boolean faulty;
@@ -97,6 +99,16 @@ public final class SimulatedDisk {
   /** Sets the reported level of free space. This does not make commits fail. */
   public void spaceLevel(SpaceLevel left) {
     spaceLevel = left;
+  }
+
+  /** Sets the reported write pressure, as if flushes or compactions were behind. */
+  public void pressure(WritePressure level) {
+    pressure = level;
+  }
+
+  /** Returns whether the disk reports any write pressure. */
+  public boolean isBehind() {
+    return pressure != WritePressure.NONE;
   }
 
   /** Flips one bit of a random record, and returns its key, or empty if there are no records. */
@@ -254,6 +266,11 @@ public final class SimulatedDisk {
     @Override
     public StorageSpace space() {
       return StorageSpace.Disk.of(spaceLevel);
+    }
+
+    @Override
+    public WritePressure pressure() {
+      return pressure;
     }
 
     @Override

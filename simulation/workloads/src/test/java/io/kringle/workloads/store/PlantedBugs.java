@@ -1,5 +1,6 @@
 package io.kringle.workloads.store;
 
+import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.DiskMessage.RestartNotice;
 import io.kringle.replication.messages.ElectionMessage.RequestVote;
 import io.kringle.replication.messages.LogMessage.Append;
@@ -109,7 +110,8 @@ final class PlantedBugs {
         Optional.empty(),
         false,
         false,
-        false);
+        false,
+        WritePressure.NONE);
   }
 
   /**
@@ -177,7 +179,8 @@ final class PlantedBugs {
         Optional.empty(),
         reply.leased(),
         false,
-        !reply.hasSpace());
+        !reply.hasSpace(),
+        reply.pressure());
   }
 
   /** A takeover that skips the read of a majority: every candidate claims to be up to date. */
@@ -251,7 +254,8 @@ final class PlantedBugs {
                     Optional.empty(),
                     false,
                     false,
-                    false);
+                    false,
+                    WritePressure.NONE);
             after(SHORTLY, () -> node.get().received(to, taken));
             return true;
           }

@@ -137,7 +137,8 @@ final class PlantedLeaseBugs {
           Optional.empty(),
           true,
           false,
-          false);
+          false,
+          reply.pressure());
     }
   }
 
