@@ -1,30 +1,40 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Caches the last known leaders of at most 1 024 arcs. An entry may be stale. */
+/**
+ * Caches the last known leaders of the {@value #CAPACITY} most recently used arcs. An entry may be
+ * stale.
+ *
+ * <p>Invariant: {@code byStart} and {@code byUse} have the same keys.
+ */
 final class LeaderCache {
-  private static final int CAPACITY = 1_024;
+  static final int CAPACITY = 1_024;
 
-  private final TreeMap<Id, Known> byStart = new TreeMap<>();
+  private final TreeSet<Id> byStart = new TreeSet<>();
+  private final BoundedMap<Id, Known> byUse = BoundedMap.lru(CAPACITY);
 
   /** A cached leader, with a lower bound of the arc's applied index. */
   record Known(Arc arc, Peer leader, long applied) {}
 
   void remember(Arc arc, Peer leader, long applied) {
-    if (byStart.size() >= CAPACITY) {
-      byStart.pollFirstEntry();
+    if (byStart.size() == CAPACITY && !byStart.contains(arc.from())) {
+      byStart.remove(byUse.keySet().iterator().next());
     }
-    byStart.put(arc.from(), new Known(arc, leader, applied));
+    byStart.add(arc.from());
+    byUse.put(arc.from(), new Known(arc, leader, applied));
   }
 
+  /** Finds the cached arc that contains an id, wrapping around. */
   Optional<Known> find(Id id) {
-    return known(id).map(Map.Entry::getValue);
+    Id before = byStart.floor(id);
+    Id start = before != null || byStart.isEmpty() ? before : byStart.last();
+    return Optional.ofNullable(start).flatMap(byUse::find).filter(it -> it.arc().contains(id));
   }
 
   void advance(Id id, long applied) {
@@ -32,13 +42,12 @@ final class LeaderCache {
   }
 
   void forget(Id id) {
-    known(id).ifPresent(each -> byStart.remove(each.getKey()));
-  }
-
-  /** Finds the cached arc that contains an id, wrapping around. */
-  private Optional<Map.Entry<Id, Known>> known(Id id) {
-    Map.Entry<Id, Known> before = byStart.floorEntry(id);
-    Map.Entry<Id, Known> nearest = before != null ? before : byStart.lastEntry();
-    return Optional.ofNullable(nearest).filter(each -> each.getValue().arc().contains(id));
+    find(id)
+        .map(known -> known.arc().from())
+        .ifPresent(
+            start -> {
+              byStart.remove(start);
+              byUse.remove(start);
+            });
   }
 }
