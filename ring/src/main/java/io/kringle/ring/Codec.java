@@ -28,6 +28,11 @@ public interface Codec {
    */
   Message decode(byte[] bytes);
 
+  /** Like {@link #decode(byte[])}, and rejects a message that may travel only inside another. */
+  default Message decodeSent(byte[] bytes) {
+    return decode(bytes);
+  }
+
   /** Like {@link #decode(byte[])}, from {@code offset} to the end of the array. */
   default Message decode(byte[] bytes, int offset) {
     return decode(Arrays.copyOfRange(bytes, offset, bytes.length));

@@ -2,8 +2,11 @@ package io.kringle.ring;
 
 import io.kringle.common.access.Grant;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Shows a protocol the connections of its node, and takes addresses at which peers may be found.
@@ -14,11 +17,17 @@ public interface Links {
   Links NONE = new Links() {};
 
   /**
+   * A message that is never relayed, because its receiver relies on the sender's identity or on the
+   * connection itself. {@link World#send} opens a connection for it, even at the connection limit.
+   */
+  interface DirectMessage extends Message {}
+
+  /**
    * A message that travels only on an encrypted connection on which the other side has proved its
    * id. {@link World#send} opens one if necessary, and the receiver drops a message that arrives on
    * any other. Such messages keep their order among themselves only.
    */
-  interface SecureMessage extends Message {}
+  interface SecureMessage extends DirectMessage {}
 
   /**
    * An open connection.
@@ -41,6 +50,36 @@ public interface Links {
   default Grant grant(Peer peer) {
     return Grant.OPEN;
   }
+
+  /** Whether a connection to a node is open or being opened. */
+  default boolean isConnected(Id peer) {
+    return true;
+  }
+
+  /** Whether the {@link ConnectionPolicy} allows an optional connection to a member now. */
+  default boolean mayConnect(Id member) {
+    return true;
+  }
+
+  /**
+   * Begins an optional connection, for the messages that follow in this step. If the member
+   * declines it, they are returned to {@link Inbound#declined}.
+   */
+  default void connect(Peer member) {}
+
+  /** Returns the nearest usable member with an open connection on each side of a key. */
+  default List<Peer> around(Id key, Predicate<Peer> usable) {
+    return List.of();
+  }
+
+  /**
+   * Names the peers whose connections matter most to the {@link ConnectionPolicy}. The suppliers
+   * are called between steps.
+   *
+   * @param pinned the peers that membership and replication depend on
+   * @param table the entries of the routing table
+   */
+  default void prefer(Supplier<Collection<Peer>> pinned, Supplier<Collection<Peer>> table) {}
 
   /** Returns all open connections. */
   default List<Link> all() {

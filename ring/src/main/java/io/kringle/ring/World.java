@@ -28,7 +28,8 @@ public interface World extends Scheduler {
 
   /**
    * Sends a message to a peer, in order and at most once. A loss, if detected, is reported to
-   * {@link Inbound#unreachable}.
+   * {@link Inbound#unreachable}. Messages between members that are {@linkplain Links.DirectMessage
+   * relayed} may overtake each other when their route changes.
    *
    * @return false if the peer's send queue is full and the message was dropped
    */

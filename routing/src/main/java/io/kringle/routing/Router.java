@@ -21,8 +21,10 @@ import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Ping;
 import io.kringle.routing.messages.RoutingMessage.Referral;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
+import io.kringle.routing.messages.RoutingMessage.Relayed;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
+import io.kringle.routing.messages.RoutingMessage.Undeliverable;
 import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.routing.secure.Trust;
@@ -62,6 +64,7 @@ public final class Router implements Routing {
   private final LocalDelivery localDelivery;
   private final OriginRetransmitter retransmitter;
   private final Forwarder forwarder;
+  private final MessageRelay relay;
   private final Trust trust;
   private final OwnerSearches searches;
 
@@ -77,7 +80,12 @@ public final class Router implements Routing {
 
   /** Creates a router with the given defences against hostile nodes. */
   public Router(
-      World world, Codec codec, RingView ring, RouterConfig config, SecureRoutingConfig security) {
+      World network,
+      Codec codec,
+      RingView ring,
+      RouterConfig config,
+      SecureRoutingConfig security) {
+    World world = new RelayingWorld(network, this::sendOrRelay);
     this.self = ring.self();
     this.codec = codec;
     this.ring = ring;
@@ -85,10 +93,12 @@ public final class Router implements Routing {
     this.trust = security.trust();
     node = new RoutingContext(world, ring, RouterConfig.ACK_DELAY);
     deferred = new DeferredCalls(world);
-    nextHop = new NextHop(ring, node.table);
+    nextHop = new NextHop(ring, node.table, network.links());
     maintenance = new TableMaintenance(node, RouterConfig.TABLE_SILENCE);
     acknowledgements = new Acknowledgements(world, RouterConfig.ACK_DELAY);
-    unacknowledged = new UnacknowledgedHops(node, 2 * config.maxInFlight(), this::silent);
+    relay = new MessageRelay(network, node, codec, nextHop, acknowledgements, counters);
+    unacknowledged =
+        new UnacknowledgedHops(node, 2 * config.maxInFlight(), relay::isIndirect, this::silent);
     upcalls = new Upcalls(codec);
     pending = new PendingRequests(node, codec, config.maxInFlight());
     localDelivery =
@@ -118,6 +128,23 @@ public final class Router implements Routing {
             localDelivery.ownershipChanged(ring::owns);
           }
         });
+  }
+
+  /**
+   * Makes this node relay messages between members that have no connection. With secure routing it
+   * does not, because a member on the route could forge them.
+   *
+   * @return the world for the higher layers, whose {@link World#send} uses the relays
+   */
+  public World enableRelay(RelayListener listener) {
+    if (trust == Trust.EVERY_NODE) {
+      relay.enable(listener);
+    }
+    return node.world;
+  }
+
+  private boolean sendOrRelay(Peer to, Message message) {
+    return relay.send(to, message);
   }
 
   @Override
@@ -241,6 +268,7 @@ public final class Router implements Routing {
     } else if (message instanceof Acks acks) {
       acks.sequences().forEach(sequence -> acknowledged(from, sequence));
     } else if (message instanceof Nack nack) {
+      relay.hops.refused(from, nack.sequence());
       unacknowledged
           .refused(from, nack.sequence())
           .ifPresent(routed -> forwarder.refused(routed, from));
@@ -257,6 +285,10 @@ public final class Router implements Routing {
       answered(from, refusal.request(), Result.failed(refusal.kind(), refusal.text()));
     } else if (message instanceof Ping ping) {
       acknowledgements.owe(from, ping.sequence());
+    } else if (isBetweenMembers && message instanceof Relayed relayed) {
+      relay.received(from, relayed);
+    } else if (isBetweenMembers && message instanceof Undeliverable report) {
+      relay.undeliverable(from, report);
     } else if (isBetweenMembers
         && !maintenance.received(from, message)
         && !searches.received(from, message)) {
@@ -295,10 +327,11 @@ public final class Router implements Routing {
     }
     back.forEach(routed -> forwarder.silent(routed, peer));
     pending.unreachable(peer, reason);
+    relay.unreachable(peer, reason);
   }
 
   private void acknowledged(Peer from, long sequence) {
-    if (!unacknowledged.acknowledged(from, sequence)) {
+    if (!unacknowledged.acknowledged(from, sequence) && !relay.hops.acknowledged(from, sequence)) {
       maintenance.acknowledged(from, sequence);
     }
   }
@@ -314,6 +347,7 @@ public final class Router implements Routing {
         counters.routed,
         counters.delivered,
         counters.forwarded,
+        counters.relayed,
         counters.rerouted,
         counters.lost,
         counters.repliesFromCache,
@@ -329,6 +363,7 @@ public final class Router implements Routing {
     unacknowledged.checkInvariants();
     pending.checkInvariants();
     forwarder.checkInvariants();
+    relay.hops.checkInvariants();
     maintenance.checkInvariants();
     searches.checkInvariants();
     localDelivery.replies.checkInvariants();

@@ -5,6 +5,7 @@ final class RouterCounters {
   long routed;
   long delivered;
   long forwarded;
+  long relayed;
   long rerouted;
   long lost;
   long repliesFromCache;

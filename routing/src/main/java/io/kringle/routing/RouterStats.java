@@ -6,6 +6,7 @@ package io.kringle.routing;
  * @param routed messages and requests that originated here; retries do not count
  * @param delivered messages and requests passed to a local handler
  * @param forwarded hops sent to other nodes, including those of local messages
+ * @param relayed messages of this node that other members carried, for lack of a connection
  * @param rerouted hops that were refused or not acknowledged
  * @param lost messages dropped here: no route, hop limit, or no capacity
  * @param repliesFromCache duplicate requests answered from the cache
@@ -16,6 +17,7 @@ public record RouterStats(
     long routed,
     long delivered,
     long forwarded,
+    long relayed,
     long rerouted,
     long lost,
     long repliesFromCache,

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +22,20 @@ import org.jspecify.annotations.Nullable;
 final class UnacknowledgedHops {
   private final RoutingContext node;
   private final BiConsumer<Peer, RoutedMessage> silence;
+  private final Predicate<Peer> isIndirect;
   private final int max;
   private final Map<Long, Sent> hops = new LinkedHashMap<>();
 
-  /** {@code silence} receives the hops that have timed out. */
-  UnacknowledgedHops(RoutingContext node, int max, BiConsumer<Peer, RoutedMessage> silence) {
+  /**
+   * {@code silence} receives the hops that have timed out. A hop to a peer that {@code isIndirect}
+   * has more time, since round trips over a connection say nothing about a relayed one.
+   */
+  UnacknowledgedHops(
+      RoutingContext node,
+      int max,
+      Predicate<Peer> isIndirect,
+      BiConsumer<Peer, RoutedMessage> silence) {
+    this.isIndirect = isIndirect;
     this.node = node;
     this.max = max;
     this.silence = silence;
@@ -115,8 +125,13 @@ final class UnacknowledgedHops {
 
     @Override
     protected void expire() {
-      hops.remove(sequence);
-      silence.accept(to, routed);
+      long left = MessageRelay.ROUND_TRIP.toNanos() - (node.world.now() - at);
+      if (left > 0 && isIndirect.test(to)) {
+        node.deadlines.set(this, left);
+      } else {
+        hops.remove(sequence);
+        silence.accept(to, routed);
+      }
     }
   }
 }

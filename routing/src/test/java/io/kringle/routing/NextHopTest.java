@@ -3,6 +3,7 @@ package io.kringle.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Links;
 import io.kringle.ring.Peer;
 import io.kringle.routing.table.Digits;
 import io.kringle.routing.table.NextHop;
@@ -51,7 +52,7 @@ class NextHopTest {
     static Node at(int index, List<Peer> peers) {
       FixedRing ring = FixedRing.at(index, peers, TestRing.LEAVES, id -> false);
       RoutingTable table = new RoutingTable(ring.self().id(), new RoundTrips(Duration.ZERO));
-      return new Node(ring, table, new NextHop(ring, table));
+      return new Node(ring, table, new NextHop(ring, table, Links.NONE));
     }
   }
 
@@ -134,7 +135,7 @@ class NextHopTest {
     FixedRing ring = FixedRing.at(0, peers, TestRing.LEAVES, id -> true);
     RoutingTable table = new RoutingTable(ring.self().id(), new RoundTrips(Duration.ZERO));
     peers.forEach(peer -> table.offer(peer, 0, 0));
-    NextHop nextHop = new NextHop(ring, table);
+    NextHop nextHop = new NextHop(ring, table, Links.NONE);
     Id key = peers.get(100).id();
     Peer first = nextHop.towards(key, List.of()).orElseThrow();
 

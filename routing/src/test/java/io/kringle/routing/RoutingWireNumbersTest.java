@@ -66,7 +66,9 @@ class RoutingWireNumbersTest {
           new NearestReply(1, List.of(PEER)),
           new SignedNearestRequest(1, Id.ZERO, SIGNED),
           new SignedNearestReply(1, SIGNED, List.of(SIGNED)),
-          new RoutingMessage.Referral(1, List.of(PEER)));
+          new RoutingMessage.Referral(1, List.of(PEER)),
+          new RoutingMessage.Relayed(1, PEER, PEER, 2, 3, Bytes.utf8("body")),
+          new RoutingMessage.Undeliverable(PEER, "no"));
 
   private static final List<String> GOLDEN =
       List.of(
@@ -87,7 +89,9 @@ class RoutingWireNumbersTest {
           "410201ffffffffffffffffffffffffffffffffffffffff04686f7374d07300120000",
           "42020000000000000000000000000000000000000000ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660000",
           "4302ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660001ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660000",
-          "440201ffffffffffffffffffffffffffffffffffffffff04686f7374d07300120000");
+          "440201ffffffffffffffffffffffffffffffffffffffff04686f7374d07300120000",
+          "4502ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200040604626f647900",
+          "46ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200026e6f00");
 
   private static Set<Class<?>> permitted() {
     return new LinkedHashSet<>(List.of(RoutingMessage.class.getPermittedSubclasses()));

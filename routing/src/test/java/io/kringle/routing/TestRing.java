@@ -5,6 +5,7 @@ import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,10 +42,16 @@ final class TestRing {
   private final boolean checked;
 
   TestRing(long seed, List<Id> ids, RouterConfig config, boolean checked) {
+    this(seed, ids, config, checked, simulation -> {});
+  }
+
+  private TestRing(
+      long seed, List<Id> ids, RouterConfig config, boolean checked, Consumer<Simulation> setup) {
     this.config = config;
     this.checked = checked;
     this.simulation = new Simulation(seed, this::count);
     this.peers = peers(ids);
+    setup.accept(simulation);
     for (int i = 0; i < peers.size(); i++) {
       nodes.add(new Node(i));
     }
@@ -55,6 +63,20 @@ final class TestRing {
 
   static TestRing of(int size, RouterConfig config) {
     return new TestRing(7, ids(7, size), config, true);
+  }
+
+  /** Nodes that relay, and have at most {@code connections} each. */
+  static TestRing limited(int size, int connections) {
+    List<Id> ids = ids(7, size);
+    TestRing ring =
+        new TestRing(
+            7,
+            ids,
+            RouterConfig.DEFAULT,
+            true,
+            simulation -> ids.forEach(id -> simulation.limitConnections(id, connections)));
+    ring.nodes.forEach(Node::enableRelay);
+    return ring;
   }
 
   static List<Id> ids(long seed, int count) {
@@ -159,6 +181,7 @@ final class TestRing {
     final List<Delivery> deliveries = new ArrayList<>();
     final List<String> words = new ArrayList<>();
     final Set<Id> full = new LinkedHashSet<>();
+    final List<Message> relayed = new ArrayList<>();
     World world;
 
     Node(int index) {
@@ -173,6 +196,26 @@ final class TestRing {
                 return this;
               });
       router = new Router(world, codec, ring, config);
+    }
+
+    private void enableRelay() {
+      world.links().prefer(() -> ring.leafSet().peers(), router::contacts);
+      world =
+          router.enableRelay(
+              new RelayListener() {
+                @Override
+                public void received(Peer origin, Message message) {
+                  relayed.add(message);
+                  if (message instanceof RoutingMessage routed) {
+                    router.received(origin, routed);
+                  }
+                }
+
+                @Override
+                public void unreachable(Peer lost, String reason) {
+                  router.unreachable(lost, reason);
+                }
+              });
     }
 
     /** Handles words by answering with the same word, in the same step. */
@@ -215,6 +258,11 @@ final class TestRing {
     }
 
     @Override
+    public void declined(Peer member, List<Message> unsent) {
+      unsent.forEach(message -> world.send(member, message));
+    }
+
+    @Override
     public void unreachable(Peer lost, String reason) {
       router.unreachable(lost, reason);
       check();
@@ -241,6 +289,11 @@ final class TestRing {
       @Override
       public long now() {
         return real.now();
+      }
+
+      @Override
+      public Links links() {
+        return real.links();
       }
 
       @Override
@@ -281,7 +334,7 @@ final class TestRing {
   }
 
   /** What a request's callback was called with, and when. */
-  static final class Answers implements java.util.function.Consumer<Result<Message>> {
+  static final class Answers implements Consumer<Result<Message>> {
     final List<Result<Message>> all = new ArrayList<>();
     private final Simulation simulation;
     long at;

@@ -116,6 +116,11 @@ public final class KryoCodec implements Codec {
   }
 
   @Override
+  public Message decodeSent(byte[] bytes) {
+    return decodeSent(bytes, 0, bytes.length);
+  }
+
+  @Override
   public Message decode(byte[] bytes) {
     return decode(bytes, 0);
   }

@@ -55,6 +55,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.GuardedRouting;
+import io.kringle.routing.RelayListener;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.Routing;
@@ -111,23 +112,23 @@ public final class NodeStack implements ProtocolStack {
 
   /** Creates the layers with a wrapper around the item collections, for fault injection. */
   public NodeStack(
-      World world,
+      World network,
       Codec codec,
       Peer self,
       StackConfig config,
       ArcStorage storage,
       RememberedPeers remembered,
       UnaryOperator<ItemCollections> between) {
-    this.world = world;
-    gate = new ClientGate(world, codec);
+    gate = new ClientGate(network, codec);
     ring =
         self.isClient()
-            ? new ClientRing(world, config.ring(), self, remembered)
+            ? new ClientRing(network, config.ring(), self, remembered)
             : new Ring(
-                world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
-    unreachable = new UnreachableMembers(world);
+                network, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
+    unreachable = new UnreachableMembers(network);
     ring.listen(unreachable);
-    router = new Router(world, codec, ring, RouterConfig.DEFAULT, config.defence());
+    router = new Router(network, codec, ring, RouterConfig.DEFAULT, config.defence());
+    world = router.enableRelay(new Relayed());
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
@@ -155,6 +156,7 @@ public final class NodeStack implements ProtocolStack {
     }
     members().serve(this);
     TokenLookup.serve(this);
+    network.links().prefer(this::pinnedPeers, router::contacts);
   }
 
   private ClientIdentities identities(Peer self, StackConfig config) {
@@ -224,6 +226,10 @@ public final class NodeStack implements ProtocolStack {
     }
     credentials.received(from, grant);
     ring.heard(from);
+    dispatch(from, message);
+  }
+
+  private void dispatch(Peer from, Message message) {
     unreachable.heard(from);
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
@@ -249,6 +255,11 @@ public final class NodeStack implements ProtocolStack {
     } catch (RuntimeException fault) {
       world.contain("the handler of " + message.getClass().getSimpleName(), fault);
     }
+  }
+
+  @Override
+  public void declined(Peer member, List<Message> unsent) {
+    unsent.forEach(message -> world.send(member, message));
   }
 
   @Override
@@ -370,7 +381,7 @@ public final class NodeStack implements ProtocolStack {
    * Returns the peers whose connections are pinned: the leaves and fellow replica group members,
    * and the relays of a node that cannot be dialled.
    */
-  public Collection<Peer> pinnedPeers() {
+  private Collection<Peer> pinnedPeers() {
     Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
     for (ArcStatus arc : replication.records().arcs()) {
       arc.members().forEach(member -> pinnedPeers.put(member.id(), member));
@@ -420,5 +431,18 @@ public final class NodeStack implements ProtocolStack {
     nat.checkInvariants();
     replication.checkInvariants();
     layers.all().forEach(Layer::checkInvariants);
+  }
+
+  /** Bypasses the ring, which judges a node only by its own connection to it. */
+  private final class Relayed implements RelayListener {
+    @Override
+    public void received(Peer origin, Message message) {
+      dispatch(origin, message);
+    }
+
+    @Override
+    public void unreachable(Peer peer, String reason) {
+      connectionLost(peer, reason);
+    }
   }
 }

@@ -1,11 +1,11 @@
 package io.kringle.replication.messages;
 
 import io.kringle.replication.messages.stored.DiskState;
-import io.kringle.ring.Message;
+import io.kringle.ring.Links;
 import java.util.Optional;
 
 /** A message between the members of an arc's Raft group. Each subject has a sealed subtype. */
-public interface ReplicationMessage extends Message {
+public interface ReplicationMessage extends Links.DirectMessage {
   long arc();
 
   /** Returns the generation of the sender's newest configuration. */

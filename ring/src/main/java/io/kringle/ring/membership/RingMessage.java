@@ -3,7 +3,7 @@ package io.kringle.ring.membership;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.ring.Links;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * The messages for joining, leaving and monitoring the ring. A node sends {@link Probe} and {@link
  * ProbeReply} only once it knows its position, so either proves that the sender is a live member.
  */
-public sealed interface RingMessage extends Message {
+public sealed interface RingMessage extends Links.DirectMessage {
   /** The maximum number of peers per message; several times the largest leaf set. */
   int MAX_PEERS = 512;
 

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.SignedPeer;
@@ -45,6 +46,24 @@ public sealed interface RoutingMessage extends Message {
       Ranges.count("hops", hops);
     }
   }
+
+  /**
+   * Carries a message over one hop, between two members that have no connection with each other.
+   *
+   * @param sequence identifies the hop in its acknowledgement; the target sends none
+   * @param number the id at the origin, by which the target drops copies
+   * @param hops the number of hops, including this one
+   * @param body the encoded message
+   */
+  record Relayed(long sequence, Peer origin, Peer target, long number, int hops, Bytes body)
+      implements RoutingMessage, Links.DirectMessage {
+    public Relayed {
+      Ranges.count("hops", hops);
+    }
+  }
+
+  /** Tells the origin of {@link Relayed} messages that the last hop to their target has failed. */
+  record Undeliverable(Peer target, String reason) implements RoutingMessage {}
 
   /** Acknowledges hops and pings by their sequence numbers. */
   record Acks(List<Long> sequences) implements RoutingMessage {

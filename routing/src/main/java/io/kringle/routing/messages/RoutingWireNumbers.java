@@ -31,7 +31,9 @@ public final class RoutingWireNumbers {
         .add(65, RoutingMessage.NearestReply.class)
         .add(66, RoutingMessage.SignedNearestRequest.class)
         .add(67, RoutingMessage.SignedNearestReply.class)
-        .add(68, RoutingMessage.Referral.class);
+        .add(68, RoutingMessage.Referral.class)
+        .add(69, RoutingMessage.Relayed.class)
+        .add(70, RoutingMessage.Undeliverable.class);
     schema
         .allowFromAllClients(
             RoutingMessage.Acks.class,

@@ -3,6 +3,7 @@ package io.kringle.routing.table;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
+import io.kringle.ring.Links;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import java.util.List;
@@ -14,11 +15,13 @@ import java.util.stream.Stream;
  * figure 1.
  *
  * <p>The next hop is the closest leaf, or shares more digits with the key than this node, or shares
- * as many and is closer. So messages do not loop while leaf sets are consistent. A client has no
- * routing table, and chooses the closest member that it knows.
+ * as many and is closer. So messages do not loop while leaf sets are consistent. An entry of the
+ * table that would need a connection beyond the limit is passed over. A client has no routing
+ * table, and chooses the closest member that it knows.
  */
 public final class NextHop {
   private final RingView ring;
+  private final Links links;
   private final RoutingTable table;
 
   /** The arc of {@link #leaves}, cached because most incoming messages are for this node. */
@@ -26,7 +29,8 @@ public final class NextHop {
 
   private LeafSet leaves;
 
-  public NextHop(RingView ring, RoutingTable table) {
+  public NextHop(RingView ring, RoutingTable table, Links links) {
+    this.links = links;
     this.ring = ring;
     this.table = table;
     this.leaves = ring.leafSet();
@@ -48,6 +52,22 @@ public final class NextHop {
     if (leaves.covers(key)) {
       return closestLeaf(key, avoided);
     }
+    Optional<Peer> best = fromTable(key, avoided);
+    if (best.isEmpty() || links.isConnected(best.get().id()) || links.mayConnect(best.get().id())) {
+      return best;
+    }
+    return overConnections(key, avoided).or(() -> best);
+  }
+
+  /**
+   * Returns the best next hop that needs no optional connection: a leaf, or a member to which one
+   * is open.
+   */
+  public Optional<Peer> overConnections(Id key, List<Id> avoided) {
+    return closest(key, links.around(key, peer -> isUsable(peer, avoided)), avoided);
+  }
+
+  private Optional<Peer> fromTable(Id key, List<Id> avoided) {
     Optional<Peer> entry = table.towards(key);
     if (entry.isPresent()) {
       if (isUsable(entry.get(), avoided)) {
@@ -57,7 +77,7 @@ public final class NextHop {
         table.remove(entry.get().id());
       }
     }
-    return anyCloser(key, avoided);
+    return closest(key, table.peersFrom(Digits.shared(ring.self().id(), key)), avoided);
   }
 
   /**
@@ -98,10 +118,10 @@ public final class NextHop {
     return leaves.closerLeaf(key, leaf -> isUsable(leaf, avoided));
   }
 
-  /** Handles the rare case of an empty cell. */
-  private Optional<Peer> anyCloser(Id key, List<Id> avoided) {
+  /** Pastry's rare case: the closest leaf or other peer that shares as many digits with the key. */
+  private Optional<Peer> closest(Id key, List<Peer> others, List<Id> avoided) {
     int shared = Digits.shared(ring.self().id(), key);
-    return Stream.concat(leaves.peers().stream(), table.peersFrom(shared).stream())
+    return Stream.concat(ring.leafSet().peers().stream(), others.stream())
         .filter(peer -> Digits.shared(peer.id(), key) >= shared && isUsable(peer, avoided))
         .reduce((best, peer) -> key.isCloserTo(peer.id(), best.id()) ? peer : best)
         .filter(peer -> key.isCloserTo(peer.id(), ring.self().id()));

@@ -397,6 +397,12 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     }
 
     @Override
+    public void declined(Peer member, List<Message> unsent) {
+      node.declined(member, unsent);
+      check();
+    }
+
+    @Override
     public void unreachable(Peer peer, String reason) {
       node.unreachable(peer, reason);
       check();

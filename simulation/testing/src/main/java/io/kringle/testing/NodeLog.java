@@ -103,6 +103,12 @@ final class NodeLog {
     }
 
     @Override
+    public void declined(Peer member, List<Message> unsent) {
+      add("--", member, "declines a connection");
+      stack.declined(member, unsent);
+    }
+
+    @Override
     public void unreachable(Peer peer, String reason) {
       add("--", peer, reason);
       stack.unreachable(peer, reason);

@@ -14,6 +14,16 @@ public final class RingInspector {
     return ring.up(node).instance().records();
   }
 
+  /** Returns the number of a node's open connections with members. */
+  public static int connections(SimulatedRing<?> ring, int node) {
+    return ring.up(node).instance().node().openConnections();
+  }
+
+  /** Returns the number of connections that a node has dialled since its start. */
+  public static long handshakes(SimulatedRing<?> ring, int node) {
+    return ring.up(node).instance().node().handshakes();
+  }
+
   /** Returns the arcs that a node stores. */
   public static List<ArcStatus> arcs(SimulatedRing<?> ring, int node) {
     return ring.up(node).instance().stack().records().arcs();

@@ -88,6 +88,7 @@ final class SimulatedInstance {
     long incarnation = identity.incarnation() + (at.isClient() ? simulation.now() : 0);
     Peer self = new Peer(identity.id(), at, incarnation);
     CompletableFuture<Function<SimulatedNode, Parts>> assembled = new CompletableFuture<>();
+    simulation.limitConnections(self.id(), config.transport().maxConnections());
     SimulatedNode node =
         simulation.start(
             self,
@@ -165,6 +166,10 @@ final class SimulatedInstance {
 
   NodeStack stack() {
     return parts.stack();
+  }
+
+  SimulatedNode node() {
+    return parts.node();
   }
 
   World world() {

@@ -17,6 +17,9 @@ final class SimulatedLink implements SimulatedNetwork.Link {
   private long lastArrival;
   private boolean open = true;
 
+  /** Whether the connection was closed to make room. The link remains, to keep the order. */
+  boolean isReleased;
+
   SimulatedLink(SimulatedNode to, long latency) {
     this.to = to;
     this.latency = latency;
@@ -47,7 +50,7 @@ final class SimulatedLink implements SimulatedNetwork.Link {
   /** Opens the opposite direction, unless it is open. */
   void answer(SimulatedNode from) {
     SimulatedLink before = back;
-    if (before == null || !before.open) {
+    if (before == null || !before.open || before.isReleased) {
       back = to.link(from);
     }
   }

@@ -11,11 +11,14 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ public final class SimulatedNode {
   private final RandomGenerator random;
   private final Clock clock;
   private final Map<Id, SimulatedLink> links = new LinkedHashMap<>();
+  private @Nullable SimulatedConnections limited;
   private @Nullable Inbound stack;
   private boolean up = true;
   private long sent;
@@ -55,6 +59,50 @@ public final class SimulatedNode {
     return sent;
   }
 
+  /** Returns the number of open connections with members; 0 without a connection limit. */
+  public int openConnections() {
+    return limited == null ? 0 : limited.open();
+  }
+
+  /** Returns the number of members that the node has dialled; 0 without a connection limit. */
+  public long handshakes() {
+    return limited == null ? 0 : limited.handshakes();
+  }
+
+  void limitConnections(int max) {
+    limited = new SimulatedConnections(simulation, this, max);
+  }
+
+  /** Returns the node's connections, if they are limited. */
+  @Nullable SimulatedConnections limited() {
+    return limited;
+  }
+
+  /** Notes a message for a peer. {@code target} is null if it reaches no node. */
+  void useConnection(Peer to, @Nullable SimulatedNode target) {
+    if (limited != null) {
+      limited.sent(to, target);
+    }
+    if (target != null && target.limited != null) {
+      target.limited.use(peer, this);
+    }
+  }
+
+  /** Closes this end of a connection gracefully. */
+  void release(Id other) {
+    SimulatedLink link = links.get(other);
+    if (link != null) {
+      link.isReleased = true;
+    }
+    if (limited != null) {
+      limited.closed(other);
+    }
+  }
+
+  void declined(Peer member, List<Message> unsent) {
+    stack().declined(member, unsent);
+  }
+
   void pauseUntil(long time) {
     wakesAt = Math.max(wakesAt, time);
   }
@@ -80,11 +128,15 @@ public final class SimulatedNode {
       link = new SimulatedLink(to, simulation.direct(peer.id(), to.peer.id()));
       links.put(to.peer.id(), link);
     }
+    link.isReleased = false;
     return link;
   }
 
   List<Peer> connections() {
-    return links.values().stream().map(link -> link.to().peer()).toList();
+    return links.values().stream()
+        .filter(link -> !link.isReleased)
+        .map(link -> link.to().peer())
+        .toList();
   }
 
   void receive(Peer from, Message message) {
@@ -95,6 +147,9 @@ public final class SimulatedNode {
     SimulatedLink link = links.remove(other.id());
     if (link != null) {
       link.close();
+    }
+    if (limited != null) {
+      limited.closed(other.id());
     }
     stack().unreachable(other, reason);
   }
@@ -132,6 +187,35 @@ public final class SimulatedNode {
     }
 
     @Override
+    public boolean isConnected(Id other) {
+      return limited == null || limited.isConnected(other);
+    }
+
+    @Override
+    public boolean mayConnect(Id member) {
+      return limited == null || limited.mayConnect(member);
+    }
+
+    @Override
+    public void connect(Peer member) {
+      if (limited != null) {
+        limited.connect(member, simulation.reach(SimulatedNode.this, member));
+      }
+    }
+
+    @Override
+    public List<Peer> around(Id key, Predicate<Peer> usable) {
+      return limited == null ? List.of() : limited.around(key, usable);
+    }
+
+    @Override
+    public void prefer(Supplier<Collection<Peer>> pinned, Supplier<Collection<Peer>> table) {
+      if (limited != null) {
+        limited.prefer(pinned, table);
+      }
+    }
+
+    @Override
     public Grant grant(Peer other) {
       return simulation.grant(other);
     }
@@ -165,8 +249,10 @@ public final class SimulatedNode {
 
     @Override
     public boolean send(Peer to, Message message) {
-      sent++;
-      simulation.transmit(SimulatedNode.this, to, message);
+      if (limited == null || !limited.holds(to, message)) {
+        sent++;
+        simulation.transmit(SimulatedNode.this, to, message);
+      }
       return true;
     }
 

@@ -48,6 +48,7 @@ public final class Simulation {
   private final Map<Id, Long> ahead = new LinkedHashMap<>();
 
   private final Map<Id, Grant> grants = new LinkedHashMap<>();
+  private final Map<Id, Integer> connectionLimits = new LinkedHashMap<>();
   private final Map<Id, Integer> places = new LinkedHashMap<>();
   private final Set<Endpoint> gone = new LinkedHashSet<>();
   private final SimulatedNode outside;
@@ -140,6 +141,11 @@ public final class Simulation {
     grants.put(client, grant);
   }
 
+  /** Limits a node's connections with members from its next start. Default: no limit. */
+  public void limitConnections(Id id, int max) {
+    connectionLimits.put(id, max);
+  }
+
   Grant grant(Peer peer) {
     return peer.isClient() ? grants.getOrDefault(peer.id(), Grant.OPEN) : Grant.OPEN;
   }
@@ -212,6 +218,7 @@ public final class Simulation {
             peer,
             clock(peer.id()),
             new SplittableRandom(seed ^ peer.id().hashCode() * 0x9E3779B97F4A7C15L ^ now));
+    Optional.ofNullable(connectionLimits.get(peer.id())).ifPresent(node::limitConnections);
     balancer.started(peer.id());
     nodes.put(peer.id(), node);
     places.putIfAbsent(peer.id(), places.size());
@@ -329,10 +336,16 @@ public final class Simulation {
     }
     SimulatedNode target = find(from, to);
     if (target == null) {
+      from.useConnection(to, null);
       refuse(from, to);
     } else {
       deliver(from, target, message, () -> fellSilent(from, to));
     }
+  }
+
+  /** Returns the node that a dial would reach, if any. */
+  @Nullable SimulatedNode reach(SimulatedNode from, Peer to) {
+    return network.passes(from.peer().id(), to.id()) ? find(from, to) : null;
   }
 
   /** Returns the node at the address of {@code to}, if it has that identity. */
@@ -389,7 +402,9 @@ public final class Simulation {
   private void deliver(
       SimulatedNode from, SimulatedNode target, Message message, Runnable silence) {
     SimulatedLink link = from.link(target);
-    if (!network.passes(from.peer().id(), target.peer().id())) {
+    boolean passes = network.passes(from.peer().id(), target.peer().id());
+    from.useConnection(target.peer(), passes ? target : null);
+    if (!passes) {
       schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, silence);
       return;
     }

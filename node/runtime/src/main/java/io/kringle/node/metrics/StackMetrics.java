@@ -62,6 +62,7 @@ public final class StackMetrics {
         .counter("routing.routed", stats.routed())
         .counter("routing.delivered", stats.delivered())
         .counter("routing.forwarded", stats.forwarded())
+        .counter("routing.relayed", stats.relayed())
         .counter("routing.rerouted", stats.rerouted())
         .counter("routing.lost", stats.lost())
         .counter("routing.replies.from.cache", stats.repliesFromCache())

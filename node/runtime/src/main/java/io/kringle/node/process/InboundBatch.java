@@ -52,6 +52,11 @@ final class InboundBatch implements Inbound {
   }
 
   @Override
+  public void declined(Peer member, List<Message> unsent) {
+    add(stack -> stack.declined(member, unsent));
+  }
+
+  @Override
   public void unreachable(Peer peer, String reason) {
     add(stack -> stack.unreachable(peer, reason));
   }

@@ -248,7 +248,6 @@ final class ProcessNode implements NodeInstance {
     made.replication().onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
     bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
     bound.tunnel(config.seeds(), (id, done) -> inbound.execute(() -> made.nat().find(id, done)));
-    bound.pin(made::pinnedPeers);
     stack = made;
     return made;
   }

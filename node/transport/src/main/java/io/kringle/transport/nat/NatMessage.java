@@ -3,13 +3,13 @@ package io.kringle.transport.nat;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.ring.Links;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
 /** The messages that find nodes without an address, and set up connections to them. */
-public sealed interface NatMessage extends Message {
+public sealed interface NatMessage extends Links.DirectMessage {
   /** The maximum number of addresses that a node can ask another to dial. */
   int MAX_ADDRESSES = 6;
 

@@ -20,7 +20,7 @@ interface ConnectionListener {
   boolean beginVerification(Connection connection, Hello hello);
 
   /** Returns why there is no capacity for an accepted connection, if there is none. */
-  Optional<String> refusal(Connection connection, Peer peer);
+  Optional<String> refusal(Connection connection, Hello hello);
 
   /** Gives up an accepted connection that asks for a side protocol; returns its new listener. */
   ConnectionListener divertToSide(Connection connection);

@@ -2,9 +2,11 @@ package io.kringle.transport.tcp;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.kringle.common.KeyedRateLimiter;
 import io.kringle.common.io.ClientNetwork;
+import io.kringle.ring.ConnectionPolicy;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -17,17 +19,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Limits the number of connections. Leaves and members of common arcs are <em>pinned</em>: a
- * quarter of the connections is reserved for them, and theirs are never closed for an unpinned
- * peer. Among unpinned peers the longest idle connection is evicted; if none is idle, the new one
- * is refused. A gracefully closing connection counts until it is closed, and is aborted if its slot
- * is needed. Connections in their handshake have a separate limit, and so have those of clients:
- * members and clients never displace each other.
+ * Limits the number of connections. The {@link ConnectionPolicy} chooses the open connections with
+ * members. Leaves and members of common arcs are <em>pinned</em>, and are always admitted.
+ *
+ * <p>Connections that are being dialled or closed may exceed the limit by as many as there may be
+ * handshakes. Beyond that, a closing one is aborted for a new one. Accepted connections in their
+ * handshake have a separate limit, and so have those of clients: members and clients never displace
+ * each other.
  */
 final class ConnectionQuota {
   /** Handshakes are limited per address, because each costs milliseconds of CPU time. */
@@ -35,8 +39,9 @@ final class ConnectionQuota {
 
   static final int HANDSHAKES_PER_SECOND = 50;
 
-  private static final int RESERVED_PART = 4;
+  private static final String LIMIT_REACHED = "connection limit reached";
 
+  final ConnectionPolicy policy;
   private final TcpConfig config;
   private final Collection<Connection> connections;
   private final Predicate<Connection> isIdle;
@@ -44,7 +49,8 @@ final class ConnectionQuota {
   private final KeyedRateLimiter<ClientNetwork> handshakeRate =
       new KeyedRateLimiter<>(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST);
   private final Map<Id, Peer> pinned = new LinkedHashMap<>();
-  private Supplier<? extends Collection<Peer>> toPin = List::of;
+  private Supplier<Collection<Peer>> toPin = List::of;
+  private Supplier<Collection<Peer>> table = List::of;
 
   private record Source(Optional<InetAddress> address, boolean isTunnel) {
     static Source of(Connection accepted) {
@@ -58,15 +64,17 @@ final class ConnectionQuota {
       Collection<Connection> connections,
       Predicate<Connection> isIdle,
       Consumer<Connection> retire) {
+    this.policy = new ConnectionPolicy(config.limits().maxConnections(), System.nanoTime());
     this.config = config;
     this.connections = connections;
     this.isIdle = isIdle;
     this.retire = retire;
   }
 
-  /** Reserves connections for these peers. The supplier is polled at each tick. */
-  void pin(Supplier<? extends Collection<Peer>> peers) {
+  /** Sets the sources of the pinned peers, which is polled at each tick, and of the table. */
+  void prefer(Supplier<Collection<Peer>> peers, Supplier<Collection<Peer>> entries) {
     toPin = peers;
+    table = entries;
     updatePinned();
   }
 
@@ -109,7 +117,7 @@ final class ConnectionQuota {
   }
 
   /**
-   * Returns why there is no capacity for another connection, after trying to evict one.
+   * Returns why there is no capacity for another connection with a member.
    *
    * @param id the peer's id; empty if it is unknown before the handshake
    * @param from the remote address of an accepted connection
@@ -120,16 +128,35 @@ final class ConnectionQuota {
     if (isUnpinned && from.filter(this::isCrowded).isPresent()) {
       return Optional.of("limit of " + limits.maxPerAddress() + " connections per address reached");
     }
-    if (count(ConnectionQuota::isOfMember) >= limits.maxConnections()) {
+    if (isExhausted()) {
       abortOldestRetiring(ConnectionQuota::isOfMember);
     }
-    int max = limits.maxConnections();
-    max -= isUnpinned ? max / RESERVED_PART : 0;
-    boolean isFull = count(ConnectionQuota::isOfMember) >= max;
-    if (isFull && !closeIdle(unpinned()) && (isUnpinned || !closeAny())) {
-      return Optional.of("connection limit reached");
-    }
-    return Optional.empty();
+    return isUnpinned && isExhausted() ? Optional.of(LIMIT_REACHED) : Optional.empty();
+  }
+
+  /** Returns why an optional connection is declined by a node that has this many, if it is. */
+  Optional<String> optionalRefusal(Id id, int members) {
+    return isUnpinned(id) && !policy.tryAccept(members, System.nanoTime())
+        ? Optional.of(LIMIT_REACHED)
+        : Optional.empty();
+  }
+
+  /** Whether the connections that are being dialled or closed have used up their allowance. */
+  boolean isExhausted() {
+    long max = (long) config.limits().maxConnections() + config.limits().maxHandshakes();
+    return connections.size() >= max && count(ConnectionQuota::isOfMember) >= max;
+  }
+
+  /** Returns the members whose connections must be closed to keep the limit. */
+  List<Peer> surplus() {
+    updatePinned();
+    Set<Id> entries = table.get().stream().map(Peer::id).collect(toSet());
+    List<ConnectionPolicy.Use> open =
+        connections.stream()
+            .filter(connection -> connection.isOpen() && isOfMember(connection))
+            .map(it -> new ConnectionPolicy.Use(it.peer(), it.activity.lastUse()))
+            .toList();
+    return policy.surplus(open, pinned::containsKey, entries::contains);
   }
 
   /**
@@ -209,16 +236,5 @@ final class ConnectionQuota {
       retire.accept(idlest);
     }
     return idlest != null;
-  }
-
-  /** Frees a slot for a pinned peer: closes a busy unpinned peer, or else an idle pinned one. */
-  private boolean closeAny() {
-    for (Connection connection : connections) {
-      if (unpinned().test(connection)) {
-        retire.accept(connection);
-        return true;
-      }
-    }
-    return closeIdle(ConnectionQuota::isOfMember);
   }
 }

@@ -20,9 +20,11 @@ import io.kringle.transport.tcp.handshake.Handshake;
 import io.kringle.transport.tcp.tunnel.TunnelServer;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -51,9 +53,14 @@ final class Connections implements ConnectionListener {
   /** The permissions with which each client has last connected. */
   private final BoundedMap<Id, Grant> grants = BoundedMap.lru(MAX_GRANTS);
 
+  /** The dials to unpinned peers that have not begun, oldest first; one for each link at most. */
+  private final Queue<WaitingDial> waiting = new ArrayDeque<>();
+
   private int dials;
   private boolean closed;
   private Runnable whenEmpty = () -> {};
+
+  private record WaitingDial(Runnable begin, long since) {}
 
   Connections(TransportContext context, Sockets sockets, PeerLinks links) {
     this.context = context;
@@ -72,8 +79,23 @@ final class Connections implements ConnectionListener {
   /** Dials in a later turn, so that a failure is never reported within the call that caused it. */
   Connection dial(Endpoint to, Optional<Id> wanted, boolean tls) {
     Connection connection = Connection.dialled(context, this, to, wanted, ++dials);
-    context.loop().execute(() -> begin(connection, to, wanted, tls));
+    Runnable begin = () -> begin(connection, to, wanted, tls);
+    if (wanted.filter(quota::isUnpinned).isPresent()) {
+      waiting.add(new WaitingDial(begin, System.nanoTime()));
+      context.loop().execute(this::beginWaiting);
+    } else {
+      context.loop().execute(begin);
+    }
     return connection;
+  }
+
+  /** A burst of dials waits for capacity, for at most the timeout of a handshake. */
+  private void beginWaiting() {
+    long expired = System.nanoTime() - context.config().timeouts().handshake().toNanos();
+    while (!waiting.isEmpty()
+        && (closed || waiting.element().since() - expired < 0 || !quota.isExhausted())) {
+      waiting.remove().begin().run();
+    }
   }
 
   private void begin(Connection connection, Endpoint to, Optional<Id> wanted, boolean tls) {
@@ -161,14 +183,21 @@ final class Connections implements ConnectionListener {
   }
 
   @Override
-  public Optional<String> refusal(Connection connection, Peer peer) {
+  public Optional<String> refusal(Connection connection, Hello hello) {
+    Peer peer = hello.peer();
     if (!peer.isClient() && TunnelServer.isForwarded(connection.channel())) {
       // It would count against the connections of the forwarding member's address.
       return Optional.of("only clients may connect through a tunnel");
     }
-    return peer.isClient()
-        ? quota.clientRefusal()
-        : quota.refusal(Optional.of(peer.id()), connection.remote());
+    if (peer.isClient()) {
+      return quota.clientRefusal();
+    }
+    // A second connection with a peer, as when both dial at once, displaces no other.
+    boolean isOptional =
+        (hello.features() & Handshake.OPTIONAL) != 0 && links.link(peer.id()).isEmpty();
+    Optional<String> declined =
+        isOptional ? quota.optionalRefusal(peer.id(), links.memberCount()) : Optional.empty();
+    return declined.or(() -> quota.refusal(Optional.of(peer.id()), connection.remote()));
   }
 
   @Override
@@ -273,6 +302,9 @@ final class Connections implements ConnectionListener {
     }
     links.closed(connection);
     duplicates.closed(connection);
+    if (!waiting.isEmpty()) {
+      context.loop().execute(this::beginWaiting);
+    }
     if (connections.isEmpty()) {
       whenEmpty.run();
     }
@@ -280,6 +312,7 @@ final class Connections implements ConnectionListener {
 
   void tick(long now) {
     quota.updatePinned();
+    beginWaiting();
     sides.tick();
     all().forEach(connection -> connection.tick(now));
   }

@@ -5,7 +5,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * Packs outgoing frames into a few large buffers, so that one write carries many messages. Bytes
@@ -78,6 +80,20 @@ final class FrameQueue {
               budget.giveBack(written);
               done.run();
             });
+  }
+
+  /** Removes all frames, and returns their payloads. */
+  List<byte[]> drain() {
+    List<byte[]> frames = new ArrayList<>();
+    for (ByteBuf chunk : chunks) {
+      while (chunk.isReadable()) {
+        byte[] frame = new byte[chunk.readInt()];
+        chunk.readBytes(frame);
+        frames.add(frame);
+      }
+    }
+    clear();
+    return frames;
   }
 
   void clear() {

@@ -44,6 +44,8 @@ final class HandshakeHandler {
   private final PeerProof proof;
   final TokenExchange tokens;
   private Optional<String> side = Optional.empty();
+  private boolean isOptional;
+  private boolean hasBegun;
   private boolean hasGreeted;
   private boolean hasNamedRing;
 
@@ -76,7 +78,21 @@ final class HandshakeHandler {
     return side;
   }
 
+  /** Lets the other side decline this dial. */
+  void makeOptional() {
+    isOptional = true;
+  }
+
+  /**
+   * Whether this optional dial has reached a process that did not take it. An overloaded node
+   * closes some handshakes without a reason, so every temporary failure counts.
+   */
+  boolean isDeclined() {
+    return isOptional && hasBegun && connection.end() instanceof ConnectionEnd.Broken;
+  }
+
   void begin() {
+    hasBegun = true;
     if (!connection.isDialled()) {
       connection.listener().accepted(connection);
     } else if (!Encryption.isOn(channel())) {
@@ -103,7 +119,7 @@ final class HandshakeHandler {
   }
 
   private void sendHello() {
-    Hello hello = context.hello(dial, wanted);
+    Hello hello = context.hello(dial, wanted, isOptional);
     greet(side.isPresent() ? new Greeting.SideHello(hello, side.get()) : hello);
   }
 
@@ -258,7 +274,7 @@ final class HandshakeHandler {
     boolean isUncounted = !connection.isDialled() || (isTraversal() && side.isEmpty());
     boolean isLower = context.self().id().compareTo(hello.id()) < 0;
     Optional<String> full =
-        isUncounted ? connection.listener().refusal(connection, hello.peer()) : Optional.empty();
+        isUncounted ? connection.listener().refusal(connection, hello) : Optional.empty();
     if (full.isPresent()) {
       refuse(full.get());
     } else if (connection.isDialled()) {

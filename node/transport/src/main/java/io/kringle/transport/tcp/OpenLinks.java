@@ -9,8 +9,10 @@ import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.tcp.tunnel.Route;
 import io.kringle.transport.tcp.tunnel.TunnelClient;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -55,6 +57,31 @@ final class OpenLinks implements Links {
     }
     Grant unconnected = context.authenticator().mode().requiresProof() ? Grant.NOTHING : Grant.OPEN;
     return links.current(peer.id()).map(Connection::grant).orElse(unconnected);
+  }
+
+  @Override
+  public boolean isConnected(Id peer) {
+    return links.link(peer).filter(link -> link.isOpen() || link.isConnecting()).isPresent();
+  }
+
+  @Override
+  public boolean mayConnect(Id member) {
+    return links.mayConnect(member);
+  }
+
+  @Override
+  public void connect(Peer member) {
+    links.connect(member);
+  }
+
+  @Override
+  public List<Peer> around(Id key, Predicate<Peer> usable) {
+    return links.around(key, usable);
+  }
+
+  @Override
+  public void prefer(Supplier<Collection<Peer>> pinned, Supplier<Collection<Peer>> table) {
+    links.connections.quota.prefer(pinned, table);
   }
 
   @Override

@@ -41,6 +41,10 @@ final class PeerLink {
   private long inFlight;
   private boolean dirty;
   private boolean searching;
+
+  /** Whether the next connection is optional, so that the peer may decline it. */
+  private boolean optional;
+
   private int searches;
 
   PeerLink(Peer peer, SendBudget budget, int maxQueuedBytes) {
@@ -64,6 +68,10 @@ final class PeerLink {
 
   long queuedBytes() {
     return queue.bytes() + secure.bytes() + inFlight;
+  }
+
+  boolean isOpen() {
+    return current != null && current.isOpen();
   }
 
   boolean isIdle() {
@@ -188,6 +196,7 @@ final class PeerLink {
   private void setCurrent(Connection connection) {
     current = connection;
     peer = connection.peer();
+    optional = false;
     searching = false;
   }
 
@@ -229,6 +238,23 @@ final class PeerLink {
 
   boolean hasNothingToSend() {
     return queue.isEmpty() && secure.isEmpty();
+  }
+
+  void makeOptional() {
+    optional = true;
+  }
+
+  boolean isOptional() {
+    return optional;
+  }
+
+  /** Ends an optional dial that the peer has declined, and returns the queued frames. */
+  List<byte[]> declined() {
+    optional = false;
+    List<byte[]> frames = new ArrayList<>(queue.drain());
+    frames.addAll(secure.drain());
+    connectFailed();
+    return frames;
   }
 
   void dropQueue() {

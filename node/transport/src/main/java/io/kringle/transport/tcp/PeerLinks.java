@@ -3,6 +3,8 @@ package io.kringle.transport.tcp;
 import io.kringle.codec.LivenessProbe;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.IdMaps;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
@@ -12,7 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class PeerLinks {
   private final TransportContext context;
   private final Map<Id, PeerLink> links = new LinkedHashMap<>();
+
+  /** The links whose peers are members. */
+  private final NavigableMap<Id, PeerLink> members = new TreeMap<>();
+
   private final PendingDials contacts;
   final Tunnels tunnels;
   final Connections connections;
@@ -62,13 +71,13 @@ final class PeerLinks {
 
   /** Queues a frame; returns false if the queue is full. */
   boolean send(Peer to, byte[] message, int length, boolean isSecure) {
-    PeerLink link = links.computeIfAbsent(to.id(), id -> newLink(to));
+    PeerLink link = linkTo(to);
     if (link.peer().isClient() && to.endpoint().isDialable()) {
       connections.duplicates.suspect(to);
     }
     if (!link.hasCapacity(length, connections.quota.isUnpinned(to.id()))) {
       if (link.isUnconnected() && link.hasNothingToSend()) {
-        links.remove(to.id(), link);
+        remove(link);
       }
       return false;
     }
@@ -81,8 +90,69 @@ final class PeerLinks {
     return true;
   }
 
-  private PeerLink newLink(Peer peer) {
-    return new PeerLink(peer, context.budget(), context.config().limits().maxQueuedBytes());
+  private PeerLink linkTo(Peer peer) {
+    PeerLink link = links.get(peer.id());
+    if (link == null) {
+      link = new PeerLink(peer, context.budget(), context.config().limits().maxQueuedBytes());
+      links.put(peer.id(), link);
+      index(link);
+    }
+    return link;
+  }
+
+  private void index(PeerLink link) {
+    if (link.peer().isClient()) {
+      members.remove(link.peer().id());
+    } else {
+      members.put(link.peer().id(), link);
+    }
+  }
+
+  private void remove(PeerLink link) {
+    links.remove(link.peer().id(), link);
+    members.remove(link.peer().id(), link);
+  }
+
+  /** Implements {@link Links#mayConnect}. */
+  boolean mayConnect(Id member) {
+    return connections.quota.policy.mayDial(member, members.size(), System.nanoTime());
+  }
+
+  /** Implements {@link Links#connect}. */
+  void connect(Peer member) {
+    if (!closed) {
+      connections.quota.policy.dialled(System.nanoTime());
+      PeerLink link = linkTo(member);
+      link.makeOptional();
+      if (link.isUnconnected()) {
+        dial(link);
+      }
+    }
+  }
+
+  /** Implements {@link Links#around}. */
+  List<Peer> around(Id key, Predicate<Peer> usable) {
+    return IdMaps.around(members, key, link -> link.isOpen() && usable.test(link.peer())).stream()
+        .map(PeerLink::peer)
+        .toList();
+  }
+
+  /** Returns the number of members with a connection in any state. */
+  int memberCount() {
+    return members.size();
+  }
+
+  /** Gracefully closes the connections with members that exceed the limit. */
+  private void trim() {
+    if (connections.quota.policy.isExceeded(members.size())) {
+      for (Peer surplus : connections.quota.surplus()) {
+        PeerLink link = members.get(surplus.id());
+        if (link != null) {
+          link.flush();
+          link.retireCurrent();
+        }
+      }
+    }
   }
 
   /** Queues a frame for the node at an endpoint; returns false if the queue is full. */
@@ -115,8 +185,12 @@ final class PeerLinks {
   private void dial(PeerLink link) {
     Peer peer = link.peer();
     if (paths == null || peer.endpoint().isDialable()) {
-      link.setDialling(
-          connections.dial(peer.endpoint(), Optional.of(peer.id()), link.needsEncryption()));
+      Connection dial =
+          connections.dial(peer.endpoint(), Optional.of(peer.id()), link.needsEncryption());
+      if (link.isOptional()) {
+        dial.handshake.makeOptional();
+      }
+      link.setDialling(dial);
     } else {
       int search = link.beginSearch();
       paths.search(
@@ -163,12 +237,13 @@ final class PeerLinks {
 
   void opened(Connection connection) {
     Peer peer = connection.peer();
-    PeerLink link = links.computeIfAbsent(peer.id(), id -> newLink(peer));
+    PeerLink link = linkTo(peer);
     if (link.dialling() == connection) {
       link.setDialling(null);
     }
     tunnels.opened(connection);
     link.settle(connection).ifPresent(this::report);
+    index(link);
     if (paths != null && link.current() == connection) {
       paths.opened(connection);
     }
@@ -180,6 +255,7 @@ final class PeerLinks {
     if (link.needsUpgrade()) {
       dial(link);
     }
+    trim();
   }
 
   /** Sends the queued frames while the peer still reads, then this side's GoAway. */
@@ -193,8 +269,30 @@ final class PeerLinks {
       lost(connection);
     } else {
       contacts.failed(connection).ifPresent(endpoint -> contactFailed(endpoint, connection.end()));
-      linkOfDial(connection).ifPresent(link -> dialFailed(link, connection.end().reason()));
+      linkOfDial(connection).ifPresent(link -> dialEnded(link, connection));
     }
+  }
+
+  private void dialEnded(PeerLink link, Connection dial) {
+    if (closed || !dial.handshake.isDeclined() || !link.isOptional()) {
+      dialFailed(link, dial.end().reason());
+      return;
+    }
+    connections.quota.policy.declined(link.peer().id(), System.nanoTime());
+    List<Message> unsent = new ArrayList<>();
+    for (byte[] frame : link.declined()) {
+      Message message = context.codec().decode(frame);
+      if (message instanceof Links.DirectMessage) {
+        // Queued again at once, so that no later message overtakes it.
+        send(link.peer(), frame, frame.length, message instanceof Links.SecureMessage);
+      } else {
+        unsent.add(message);
+      }
+    }
+    if (link.isUnconnected()) {
+      remove(link);
+    }
+    context.inbound().declined(link.peer(), unsent);
   }
 
   private void lost(Connection connection) {
@@ -209,7 +307,7 @@ final class PeerLinks {
     }
     if (link.isUnconnected()) {
       if (link.hasNothingToSend() && !(graceful && isKept(link.peer()))) {
-        links.remove(link.peer().id(), link);
+        remove(link);
       } else {
         dial(link);
       }
@@ -252,7 +350,7 @@ final class PeerLinks {
     link.connectFailed();
     if (link.isUnconnected()) {
       link.dropQueue();
-      links.remove(link.peer().id(), link);
+      remove(link);
       if (!closed) {
         report(link.peer(), reason);
       }
@@ -267,6 +365,7 @@ final class PeerLinks {
   void tick() {
     long now = System.nanoTime();
     connections.tick(now);
+    trim();
     links.values().stream()
         .filter(link -> shouldRetire(link, now))
         .forEach(PeerLink::retireCurrent);

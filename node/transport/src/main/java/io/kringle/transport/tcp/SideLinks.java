@@ -125,7 +125,8 @@ final class SideLinks implements ConnectionListener {
   }
 
   @Override
-  public Optional<String> refusal(Connection connection, Peer peer) {
+  public Optional<String> refusal(Connection connection, Hello hello) {
+    Peer peer = hello.peer();
     Id id = peer.id();
     String name = connection.handshake.side().orElseThrow();
     SideProtocol protocol = protocols.get(name);

@@ -1,6 +1,7 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.common.settings.SettingsReader;
+import io.kringle.ring.ConnectionPolicy;
 import io.kringle.ring.Endpoint;
 import java.time.Duration;
 import java.util.Collections;
@@ -21,10 +22,10 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
    * @param maxQueuedInAll the maximum for all send queues together; unpinned peers get half
    * @param maxHandshakes the maximum of accepted connections in their handshake; beyond it the
    *     oldest is closed
-   * @param maxConnections the maximum of all other connections; unpinned peers get three quarters.
-   *     The longest idle one is evicted; if none has been idle for a ping interval, the new one is
-   *     rejected
-   * @param maxPerAddress the maximum of unpinned connections per address, enforced in the same way
+   * @param maxConnections the maximum of open connections with members; see {@link
+   *     ConnectionPolicy}. Another {@code maxHandshakes} may be dialling or closing
+   * @param maxPerAddress the maximum of unpinned connections per address. The longest idle one is
+   *     evicted; if none has been idle for a ping interval, the new one is rejected
    * @param maxClients the maximum of connections with clients, which count towards neither of these
    * @param exemptsLoopback whether loopback addresses, which many nodes may share, are exempt from
    *     {@code maxPerAddress}
@@ -103,7 +104,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
             /* ping= */ Duration.ofSeconds(5),
             /* stalled= */ Duration.ofSeconds(15),
             /* silence= */ Duration.ofSeconds(15),
-            /* idle= */ Duration.ofMinutes(1),
+            /* idle= */ ConnectionPolicy.IDLE_TIMEOUT,
             /* close= */ Duration.ofSeconds(3));
 
     Duration shortest() {

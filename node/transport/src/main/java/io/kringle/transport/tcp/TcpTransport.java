@@ -29,7 +29,6 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,14 +177,6 @@ public final class TcpTransport {
 
   public Peer self() {
     return context.self();
-  }
-
-  /**
-   * Pins the peers that the node depends on: leaves and members of common arcs. Connections and
-   * queue capacity are reserved for them. The supplier is polled about once a second.
-   */
-  public void pin(Supplier<? extends Collection<Peer>> peers) {
-    links.connections.quota.pin(peers);
   }
 
   /**

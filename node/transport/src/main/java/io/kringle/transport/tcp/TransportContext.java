@@ -42,8 +42,9 @@ record TransportContext(
   /** The prefix of the refusal of a hello that is meant for another node. Part of the protocol. */
   static final String NOT_MEANT = "this is node ";
 
-  Hello hello(int dial, Optional<Id> wanted) {
-    return greeting(false, dial, wanted, wanted.isEmpty() ? featuresOfContact() : 0);
+  Hello hello(int dial, Optional<Id> wanted, boolean isOptional) {
+    long features = isOptional ? Handshake.OPTIONAL : 0;
+    return greeting(false, dial, wanted, wanted.isEmpty() ? featuresOfContact() : features);
   }
 
   /** A member dials a bare address only to look for its ring: at a seed, or a remembered peer. */

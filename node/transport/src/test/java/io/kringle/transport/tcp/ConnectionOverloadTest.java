@@ -8,7 +8,9 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.tcp.TestNode.Blob;
+import io.kringle.transport.tcp.TestNode.Direct;
 import io.kringle.transport.tcp.TestNode.Numbered;
+import io.kringle.transport.tcp.TestNode.Received;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.kringle.transport.tcp.handshake.Handshake;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -173,30 +176,57 @@ class ConnectionOverloadTest {
     node.keep(friend.self(), late.self());
     exchange(friend, node, 1);
 
-    // Idle strangers are evicted, so each attempt brings enough active ones to reach the limit.
-    eventually(
-        () -> {
-          for (int i = 0; i < limit; i++) {
-            talk(stranger(node, sockets.size()));
-          }
-          return node.stats().lastRefusal().equals(Optional.of("connection limit reached"));
-        });
+    for (int i = 0; i < 4 * limit; i++) {
+      talk(stranger(node, i));
+    }
     exchange(late, node, 2);
     exchange(friend, node, 3);
-    assertThat(node.stats().connections()).isLessThanOrEqualTo(limit);
+    assertThat(node.<Integer>on(it -> it.links().all().size())).isLessThanOrEqualTo(limit);
+    // The strangers ignore a graceful close, and those that do not fit are aborted.
+    eventually(() -> node.stats().connections() <= limit + 64);
     assertThat(friend.unreachable).isEmpty();
     assertThat(late.unreachable).isEmpty();
   }
 
   @Test
-  void evictsIdleUnknownPeerForNewConnection() throws IOException {
-    TestNode node = node("node", atMost(16, 1_000, true));
-    for (int i = 0; i < 12; i++) {
-      stranger(node, i);
-    }
-    eventually(() -> node.stats().connections() == 12);
-    TestNode newcomer = node("newcomer", TcpConfig.Limits.DEFAULT);
-    exchange(newcomer, node, 1);
+  void aBurstToMorePeersThanTheLimitLosesNoMessageAndNoPeer() {
+    TestNode node = node("node", new TcpConfig.Limits(MIB, 2 * MIB, 8 * MIB, 4, 2, 1, 1, true));
+    List<TestNode> peers =
+        IntStream.range(0, 12).mapToObj(i -> node("peer " + i, TcpConfig.Limits.DEFAULT)).toList();
+
+    node.on(
+        transport -> peers.stream().allMatch(peer -> transport.send(peer.self(), new Numbered(1))));
+
+    eventually(() -> peers.stream().allMatch(peer -> peer.count.get() == 1));
+    eventually(() -> node.stats().connections() <= 2);
+    assertThat(node.unreachable).isEmpty();
+  }
+
+  @Test
+  void aDeclinedDialReturnsTheMessagesThatCanBeRelayedAndDialsAgainForTheOthers() {
+    TestNode full = node("full", atMost(1, 1_000, true));
+    exchange(node("first", TcpConfig.Limits.DEFAULT), full, 1);
+    // A full node accepts an optional connection now and then, so peers come until one is declined.
+    List<TestNode> peers = new ArrayList<>();
+    eventually(
+        () -> {
+          TestNode peer = node("peer " + peers.size(), TcpConfig.Limits.DEFAULT);
+          peers.add(peer);
+          peer.on(
+              transport -> {
+                transport.links().connect(full.self());
+                return transport.send(full.self(), new Numbered(2))
+                    && transport.send(full.self(), new Direct());
+              });
+          eventually(() -> full.received.contains(new Received(peer.self(), new Direct())));
+          return !peer.declined.isEmpty();
+        });
+
+    TestNode declined = peers.get(peers.size() - 1);
+    assertThat(declined.declined).containsExactly(new Numbered(2));
+    assertThat(full.received).doesNotContain(new Received(declined.self(), new Numbered(2)));
+    assertThat(declined.unreachable).isEmpty();
+    assertThat(declined.<Boolean>on(it -> it.links().mayConnect(full.self().id()))).isFalse();
   }
 
   @Test

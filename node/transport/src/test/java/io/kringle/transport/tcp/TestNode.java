@@ -48,6 +48,8 @@ final class TestNode implements Inbound, AutoCloseable {
 
   record Secret(String text) implements Links.SecureMessage {}
 
+  record Direct() implements Links.DirectMessage {}
+
   record Novelty(int number) implements Message {}
 
   /** Only ever travels within another message. */
@@ -64,6 +66,7 @@ final class TestNode implements Inbound, AutoCloseable {
   final List<Received> received = new CopyOnWriteArrayList<>();
   final AtomicInteger count = new AtomicInteger();
   final List<Lost> unreachable = new CopyOnWriteArrayList<>();
+  final List<Message> declined = new CopyOnWriteArrayList<>();
   final List<Lost> tunnelFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactRefused = new CopyOnWriteArrayList<>();
@@ -88,7 +91,7 @@ final class TestNode implements Inbound, AutoCloseable {
     this.ring = ring;
     Schema schema = new Schema().add(1000, Numbered.class).add(1001, Blob.class);
     schema.addCarried(1003, Carried.class);
-    WireMessages.register(schema.add(1004, Secret.class));
+    WireMessages.register(schema.add(1004, Secret.class).add(1005, Direct.class));
     NatWireNumbers.register(schema);
     if (identity.incarnation() == NEWER) {
       schema.add(1002, Novelty.class);
@@ -220,6 +223,11 @@ final class TestNode implements Inbound, AutoCloseable {
   }
 
   @Override
+  public void declined(Peer member, List<Message> unsent) {
+    declined.addAll(unsent);
+  }
+
+  @Override
   public void tunnelFailed(Peer peer, String reason) {
     tunnelFailed.add(new Lost(peer, reason));
   }
@@ -259,7 +267,7 @@ final class TestNode implements Inbound, AutoCloseable {
   void keep(Peer... peers) {
     on(
         transport -> {
-          transport.pin(() -> List.of(peers));
+          transport.links().prefer(() -> List.of(peers), List::of);
           return true;
         });
   }

@@ -141,6 +141,11 @@ public final class StackNode implements NodeUnderTest {
   }
 
   @Override
+  public void declined(Peer member, List<Message> unsent) {
+    stack.declined(member, unsent);
+  }
+
+  @Override
   public void unreachable(Peer peer, String reason) {
     stack.unreachable(peer, reason);
   }

@@ -45,6 +45,9 @@ public final class Handshake {
    */
   public static final long CLAIMS_ADDRESS = 16;
 
+  /** A feature bit: the dialling node can have its messages relayed, if it is declined. */
+  public static final long OPTIONAL = 32;
+
   private static final int MAGIC = 0x4b524e47; // KRNG
   private static final int HEADER = 7;
   private static final int HELLO = 1;
