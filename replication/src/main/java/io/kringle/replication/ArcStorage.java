@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Stores a node's replicas in four sorted tables, which are changed in atomic batches. Metadata is
@@ -16,9 +15,10 @@ import java.util.function.Predicate;
  * a set of keys, which the caller maintains. A committed batch is readable immediately, even before
  * it is durable. Batches become durable atomically, in commit order.
  *
- * <p>Reads block the node, so they must take microseconds, as from a memtable or a block cache.
+ * <p>Reads are synchronous, and one that misses the cache blocks the node. So a step calls {@link
+ * #prefetch} before it changes anything, and is repeated once the data is in memory (ADR 46).
  */
-public interface ArcStorage {
+public interface ArcStorage extends StorageReader {
 
   /** Creates an empty batch. */
   Batch batch();
@@ -45,34 +45,26 @@ public interface ArcStorage {
   List<Meta> metas();
 
   /**
-   * Returns log entries from {@code first} to {@code last} inclusive, up to {@code maxBytes} but at
-   * least one.
-   */
-  List<LogEntry> log(long arc, long first, long last, int maxBytes);
-
-  /** Returns the record of a key. */
-  Optional<Bytes> record(Id id, String key);
-
-  /**
-   * Returns records of an arc in clockwise order, starting after {@code after} if present.
+   * Runs {@code reads} against the cache alone, and starts to load what they miss, without
+   * blocking. Loaded data may be evicted at any time, so no result may depend on this method. An
+   * engine that has all data in memory does nothing.
    *
-   * @param maxBytes limits the size of ids, keys and records; the first record may exceed it
+   * @param maxLoads the number of misses after which all further reads find nothing
+   * @param loaded called once, in a later step, when the loads have ended or failed; not called if
+   *     this method returns false, or after {@link #close}
+   * @return whether a read missed the cache
    */
-  List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
+  default boolean prefetch(Reads reads, int maxLoads, Runnable loaded) {
+    return false;
+  }
 
-  /**
-   * Visits the keys in the key index that have a prefix, in {@link KeyScan#ORDER}.
-   *
-   * @param from the lowest key to visit
-   * @param visitor returns false to stop; it may read from this storage, but not commit
-   */
-  void keys(String prefix, String from, Predicate<String> visitor);
+  /** Returns whether {@link #prefetch} would find everything in memory. Loads nothing. */
+  default boolean isCached(Reads reads) {
+    return true;
+  }
 
   /** Returns a snapshot of the records, which the caller must close. */
   View view();
-
-  /** Returns the estimated number of records on an arc. */
-  long count(Arc arc);
 
   /**
    * Returns the space that is left. Called twice a second and after every turn that writes, so it
@@ -108,7 +100,7 @@ public interface ArcStorage {
 
   /** A snapshot of the records. */
   interface View extends AutoCloseable {
-    /** As {@link ArcStorage#scan}. */
+    /** As {@link StorageReader#scan}. */
     List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
 
     @Override

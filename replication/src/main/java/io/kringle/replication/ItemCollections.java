@@ -166,6 +166,12 @@ public interface ItemCollections {
       onRequest(collection, request, answer);
     }
 
+    /**
+     * Names the items that a request, or without one {@link #onItemsFound}, will read, so that they
+     * are loaded from disk first. It may be called any number of times, and must change nothing.
+     */
+    default void prefetch(Id collection, Optional<Message> request, Prefetcher items) {}
+
     /** Called when this node has gained or lost the leadership of some collections. */
     void onLeadershipChanged();
 
@@ -199,6 +205,18 @@ public interface ItemCollections {
     default List<Item> remainder(Id collection, int recoveries) {
       return List.of();
     }
+  }
+
+  /**
+   * Receives the items of a collection that a step will read. Reading another item from disk blocks
+   * the node.
+   */
+  interface Prefetcher {
+    /** Names one item, which need not exist. */
+    void item(String key);
+
+    /** Names a page of {@link ItemCollections#items}; returns whether it is known to be full. */
+    boolean items(String after, int maxBytes);
   }
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */

@@ -114,6 +114,14 @@ public interface Ledgers {
    */
   Optional<Page> readLocal(Id ledger, long after);
 
+  /**
+   * Runs an action once {@link #readLocal} need not wait for the disk, which is usually within the
+   * call. The action is dropped if too many others wait.
+   */
+  default void prefetchLocal(Id ledger, long after, Runnable then) {
+    then.run();
+  }
+
   /** Adds a listener. Every listener hears of every ledger, and ignores those of other features. */
   void listen(Listener listener);
 

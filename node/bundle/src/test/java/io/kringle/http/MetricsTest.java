@@ -148,6 +148,9 @@ final class MetricsTest extends GatewayFixture {
     present.addAll(
         List.of(
             "kringle_storage_syncs",
+            "kringle_storage_cache_misses",
+            "kringle_storage_cache_miss_seconds",
+            "kringle_storage_blocking_reads",
             "kringle_storage_disk_free_bytes",
             "kringle_certificate_expiry_timestamp_seconds",
             "kringle_topics_group_lag"));

@@ -3,6 +3,7 @@ package io.kringle.replication.internal;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Maintains a node's sorted index of the keys that have a value (ADR 41). In the background, it
@@ -39,9 +41,11 @@ public final class KeyIndex {
 
   private String pruneFrom = "";
   private boolean isRunning;
+  private final Prefetch prefetch;
 
   KeyIndex(ReplicationContext node) {
     this.node = node;
+    this.prefetch = new Prefetch(node.storage);
   }
 
   /** Reads the marker, before anything is written. */
@@ -112,7 +116,7 @@ public final class KeyIndex {
 
   private void step() {
     isRunning = !dropped.isEmpty() && node.acceptsBulkWrites();
-    if (isRunning) {
+    if (isRunning && prefetch.isReady(reader -> nextKeys(reader, key -> {}), this::step)) {
       ArcStorage.Batch batch = node.storage.batch();
       prune(batch);
       // After a failed write the work stays stopped, as the storage accepts no further batch.
@@ -126,20 +130,25 @@ public final class KeyIndex {
     }
   }
 
-  /** Removes those of the next keys that have no record. */
-  private void prune(ArcStorage.Batch batch) {
+  /** Returns the next keys, and passes those without a record to {@code stale}. */
+  private List<String> nextKeys(StorageReader reader, Consumer<String> stale) {
     List<String> keys = new ArrayList<>();
-    node.storage.keys(
+    reader.keys(
         "",
         pruneFrom,
         key -> !StorageKeys.isReserved(key) && keys.add(key) && keys.size() < CHUNK_KEYS);
     for (String key : keys) {
       Id id = Id.ofKey(key);
-      if (dropped.stream().anyMatch(arc -> arc.contains(id))
-          && node.storage.record(id, key).isEmpty()) {
-        batch.removeKey(key);
+      if (dropped.stream().anyMatch(arc -> arc.contains(id)) && reader.record(id, key).isEmpty()) {
+        stale.accept(key);
       }
     }
+    return keys;
+  }
+
+  /** Removes those of the next keys that have no record. */
+  private void prune(ArcStorage.Batch batch) {
+    List<String> keys = nextKeys(node.storage, batch::removeKey);
     if (keys.size() < CHUNK_KEYS) {
       batch.removeKey(STALE);
       dropped.clear();

@@ -43,10 +43,11 @@ public final class ReplicationContext {
   public final ReplicationConfig config;
   public final ArcStorage storage;
   public final Journal journal;
+  public final WaitingRequests waiting;
   public final ChangeHistory history;
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
-  public final KeyIndex keyIndex = new KeyIndex(this);
+  public final KeyIndex keyIndex;
   public final SetAsideReplicas setAside = new SetAsideReplicas(this);
   public final Replicas replicas;
 
@@ -128,6 +129,8 @@ public final class ReplicationContext {
     this.history = new ChangeHistory(world);
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);
+    this.keyIndex = new KeyIndex(this);
+    this.waiting = new WaitingRequests(storage);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);

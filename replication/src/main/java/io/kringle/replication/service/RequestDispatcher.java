@@ -75,6 +75,13 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     }
   }
 
+  @Override
+  public void prefetch(Id collection, Optional<Message> request, ItemCollections.Prefetcher items) {
+    if (isOwn(collection)) {
+      states.prefetch(collection, request.map(known -> (LeaderRequest<?>) known), items);
+    }
+  }
+
   private boolean isOwn(Id collection) {
     return definition.fixed.isEmpty() || definition.fixed.contains(collection);
   }

@@ -1,6 +1,7 @@
 package io.kringle.replication.service;
 
 import io.kringle.common.Failure;
+import io.kringle.replication.ItemCollections;
 import java.util.Optional;
 
 /**
@@ -13,6 +14,12 @@ public interface ServiceState {
   default Optional<Failure> check(LeaderRequest<?> request) {
     return Optional.empty();
   }
+
+  /**
+   * Names the items that the handler of a request will read, so that the node need not block on the
+   * disk for them. It is called any number of times before {@link #check}, and must change nothing.
+   */
+  default void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {}
 
   /** Called after each request, when its response is fixed or the request is held. */
   default void afterRequest(LeaderRequest<?> request) {}

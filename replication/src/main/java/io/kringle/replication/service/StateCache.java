@@ -4,6 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -34,6 +35,9 @@ final class StateCache<S extends ServiceState> {
 
   /** A turn loads this fraction of the budget, so a state stays for several turns. */
   private static final int TURN_DIVISOR = 8;
+
+  /** Most collections are smaller, and so are in memory entirely when their state is built. */
+  private static final int PREFETCH_BYTES = 1 << 20;
 
   private final ServiceHost host;
   private final ServiceBuilder<S> definition;
@@ -76,6 +80,19 @@ final class StateCache<S extends ServiceState> {
       action.accept(loaded.state, loaded.context);
     }
     return isLoaded;
+  }
+
+  /**
+   * Names the items that a request will read, or the first of those from which a state is built.
+   */
+  void prefetch(
+      Id collection, Optional<LeaderRequest<?>> request, ItemCollections.Prefetcher items) {
+    Loaded loaded = all.get(collection);
+    if (loaded != null) {
+      request.ifPresent(known -> loaded.state.prefetch(known, items));
+    } else if (items.items("", PREFETCH_BYTES)) {
+      items.items(Receipt.KEY_PREFIX, PREFETCH_BYTES);
+    }
   }
 
   void load(Id collection) {

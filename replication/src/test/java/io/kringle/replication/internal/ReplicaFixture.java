@@ -39,6 +39,7 @@ public final class ReplicaFixture
 
   public final ManualWorld world = new ManualWorld();
   public final Codec codec = Cluster.codec();
+  public final Disk disk = new Disk();
   public final FakeRing ring;
   public final ReplicationContext node;
   public final Replica replica;
@@ -68,7 +69,7 @@ public final class ReplicaFixture
             ring,
             new FakeRouting(world, codec, ring, id -> voters.get(0)),
             ReplicationConfig.DEFAULT,
-            new Disk().open(world),
+            disk.open(world),
             this);
     this.replica = new Replica(node, ARC, startOf(configuration), this);
     this.applier = new LogApplier(replica, this);
@@ -145,6 +146,12 @@ public final class ReplicaFixture
   public void saved() {
     follower.ifPresent(Follower::saved);
     leadership.ifPresent(Leadership::advance);
+  }
+
+  @Override
+  public void loaded() {
+    follower.ifPresent(Follower::loaded);
+    leadership.ifPresent(Leadership::loaded);
   }
 
   @Override

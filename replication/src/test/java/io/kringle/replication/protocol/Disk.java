@@ -5,6 +5,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
@@ -33,6 +34,7 @@ public final class Disk {
       Comparator.comparing(ArcStorage.RecordKey::id)
           .thenComparing(ArcStorage.RecordKey::key, KeyScan.ORDER);
 
+  public final DiskCache cache = new DiskCache();
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
@@ -85,6 +87,16 @@ public final class Disk {
     Tables tables = flushed.copy();
     opened = Optional.of(tables);
     return new Engine(world, tables);
+  }
+
+  /** Removes all records and log entries from the cache. */
+  void evictAll() {
+    Tables tables = opened.orElseThrow();
+    cache.evict(tables.records.keySet());
+    tables.logs.forEach(
+        (arc, log) ->
+            cache.evict(
+                log.keySet().stream().map(index -> new DiskCache.LogRow(arc, index)).toList()));
   }
 
   /** One bit of a record is not what it was. */
@@ -271,6 +283,16 @@ public final class Disk {
     }
 
     @Override
+    public boolean prefetch(Reads dryRun, int maxLoads, Runnable loaded) {
+      return cache.prefetch(world, this, dryRun, loaded);
+    }
+
+    @Override
+    public boolean isCached(Reads dryRun) {
+      return cache.misses(this, dryRun).isEmpty();
+    }
+
+    @Override
     public List<Meta> metas() {
       return tables.metas.entrySet().stream().map(e -> new Meta(e.getKey(), e.getValue())).toList();
     }
@@ -285,6 +307,7 @@ public final class Disk {
           break;
         }
         bytes += each.getValue().size();
+        cache.read(new DiskCache.LogRow(arc, each.getKey()));
         found.add(new LogEntry(each.getKey(), each.getValue()));
       }
       return found;
@@ -293,6 +316,7 @@ public final class Disk {
     @Override
     public Optional<Bytes> record(Id id, String key) {
       reads++;
+      cache.read(new RecordKey(id, key));
       return Optional.ofNullable(tables.records.get(new RecordKey(id, key)));
     }
 
@@ -318,6 +342,7 @@ public final class Disk {
           break;
         }
         bytes += each.getValue().size();
+        cache.read(each.getKey());
         found.add(new StoredRecord(each.getKey().id(), each.getKey().key(), each.getValue()));
       }
       rows += found.size();

@@ -153,6 +153,11 @@ public class ForwardingCollections implements ItemCollections {
           }
 
           @Override
+          public void prefetch(Id collection, Optional<Message> request, Prefetcher items) {
+            handler.prefetch(collection, request, items);
+          }
+
+          @Override
           public void onLeadershipChanged() {
             handler.onLeadershipChanged();
           }

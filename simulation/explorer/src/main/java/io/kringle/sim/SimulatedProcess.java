@@ -77,6 +77,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     this.endpoint = isClient ? Endpoint.ofClient(id) : endpoint(number);
     this.self = new Peer(id, endpoint, context.random().word());
     this.chance = new SplittableRandom(self.incarnation());
+    disk.drawCacheMisses(context.simulation().seed(), number);
   }
 
   static Endpoint endpoint(int number) {

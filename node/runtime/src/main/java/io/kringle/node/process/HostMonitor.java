@@ -8,6 +8,7 @@ import io.kringle.node.health.HealthCheck;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
+import io.kringle.storage.ReadMetrics;
 import io.kringle.storage.SyncMetrics;
 import io.kringle.transport.tcp.TcpStats;
 import java.time.Instant;
@@ -55,6 +56,12 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
       metrics.counter("storage.syncs", onDisk.syncs());
     }
 
+    if (storage instanceof ReadMetrics reads) {
+      metrics
+          .counter("storage.cache.misses", reads.cacheMisses())
+          .counter("storage.cache.miss.seconds", reads.missTime())
+          .counter("storage.blocking.reads", reads.blockingReads());
+    }
     metrics
         .gauge("transport.connections", stats.connections())
         .gauge("transport.queued.bytes", (double) stats.queuedBytes())

@@ -27,10 +27,19 @@ final class RecordCache {
 
   private static final int OVERHEAD = 100;
 
+  /** Stands for the absence of a record, which a dry run and its step both look up. */
+  static final Bytes ABSENT = Bytes.of(new byte[1]);
+
   private Map<Bytes, Bytes> recent = new HashMap<>();
   private Map<Bytes, Bytes> older = new HashMap<>();
 
   private int recentBytes;
+
+  // Justification: a record may have the same content as the marker.
+  @SuppressWarnings("ReferenceEquality")
+  static boolean isAbsent(@Nullable Bytes cached) {
+    return cached == ABSENT;
+  }
 
   Optional<Bytes> find(Bytes key) {
     Bytes record = recent.get(key);
@@ -67,7 +76,11 @@ final class RecordCache {
       }
       if (change instanceof Change.Put put) {
         // Most items of item collections and ledgers are never read, and would push the others out.
-        if (recent.containsKey(put.key()) || older.containsKey(put.key())) {
+        Bytes before = recent.get(put.key());
+        before = before == null ? older.get(put.key()) : before;
+        if (isAbsent(before)) {
+          remove(put.key());
+        } else if (before != null) {
           read(put.key(), put.value());
         }
       } else if (change instanceof Change.Remove remove) {

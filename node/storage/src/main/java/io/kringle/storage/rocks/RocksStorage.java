@@ -4,10 +4,12 @@ import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.Reads;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
 import io.kringle.ring.Arc;
 import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.ReadMetrics;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.SyncMetrics;
 import io.kringle.storage.table.Change;
@@ -22,6 +24,7 @@ import io.kringle.storage.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +54,7 @@ import org.rocksdb.WALRecoveryMode;
  * thread waits for the disk. A commit never waits for a flush or a compaction, so callers must heed
  * {@link #pressure}.
  */
-public final class RocksStorage extends TableStorage implements SyncMetrics {
+public final class RocksStorage extends TableStorage implements SyncMetrics, ReadMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
   private static final long MEASURE_BYTES = 1 << 20;
 
@@ -65,7 +68,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
 
   private final Path directory;
   private final RocksTables tables;
-  private final RecordCache records = new RecordCache();
+  private final RocksReads reads;
   private final RocksReclaimer reclaimer;
   private final WriteThrottle throttle;
   private final long reserveBytes;
@@ -96,6 +99,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     this.throttle =
         new WriteThrottle(options.settings(RocksMemory.class).memtableBytes(), System.nanoTime());
     this.step = options.step();
+    this.reads = new RocksReads(tables, step, this::unreadable);
     this.durableSequence = tables.sequence();
     this.syncThread =
         options.durability() == Durability.FSYNC ? Optional.of(newSyncThread()) : Optional.empty();
@@ -192,7 +196,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     List<Change> changes = ((ChangeBatch) batch).take();
     Result<Void> written = unlessFaulty(() -> tables.write(changes));
     if (written.isOk()) {
-      records.written(changes);
+      reads.written(changes);
       reclaimer.written(changes);
     }
     return written;
@@ -317,22 +321,36 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
   }
 
   @Override
-  protected Optional<Bytes> get(Table table, Bytes key) {
+  public boolean prefetch(Reads dryRun, int maxLoads, Runnable loaded) {
     checkOpen();
-    try {
-      return table == Table.RECORDS ? record(key) : tables.get(table, key);
-    } catch (RocksDBException e) {
-      throw unreadable(e);
-    }
+    return reads.prefetch(dryRun, maxLoads, loaded);
   }
 
-  private Optional<Bytes> record(Bytes key) throws RocksDBException {
-    Optional<Bytes> known = records.find(key);
-    if (known.isEmpty()) {
-      known = tables.get(Table.RECORDS, key);
-      known.ifPresent(record -> records.read(key, record));
-    }
-    return known;
+  @Override
+  public boolean isCached(Reads dryRun) {
+    checkOpen();
+    return reads.isCached(dryRun);
+  }
+
+  @Override
+  public long cacheMisses() {
+    return reads.cacheMisses();
+  }
+
+  @Override
+  public long blockingReads() {
+    return reads.blockingReads();
+  }
+
+  @Override
+  public Duration missTime() {
+    return reads.missTime();
+  }
+
+  @Override
+  protected Optional<Bytes> get(Table table, Bytes key) {
+    checkOpen();
+    return reads.get(table, key);
   }
 
   @Override
@@ -342,13 +360,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
 
   private void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
     checkOpen();
-    try {
-      if (!span.isEmpty()) {
-        tables.visit(table, moment, span, visitor);
-      }
-    } catch (RocksDBException e) {
-      throw unreadable(e);
-    }
+    reads.visit(table, moment, span, visitor);
   }
 
   private UncheckedIOException unreadable(RocksDBException e) {
@@ -375,6 +387,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics {
     if (!closed) {
       closed = true;
       syncThread.ifPresent(RocksStorage::finish);
+      reads.close();
       reclaimer.close();
       tables.close();
     }

@@ -3,6 +3,7 @@ package io.kringle.storage.rocks;
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.CacheMiss;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
@@ -23,17 +24,19 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 
 /**
- * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #sync},
- * {@link #flush} and {@link #compact}.
+ * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #get}, {@link
+ * #visit}, {@link #sync}, {@link #flush} and {@link #compact}.
  */
 final class RocksTables implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +49,7 @@ final class RocksTables implements AutoCloseable {
 
   private final WriteBatch batch = new WriteBatch();
 
+  private final ReadOptions cacheOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
   private long writtenBytes;
   private int openViews;
 
@@ -135,16 +139,71 @@ final class RocksTables implements AutoCloseable {
     return Optional.ofNullable(database.get(family(table), key.array())).map(Bytes::of);
   }
 
+  /**
+   * Reads a row without the disk.
+   *
+   * @throws CacheMiss if that is not possible
+   */
+  Optional<Bytes> getCached(Table table, Bytes key) throws RocksDBException {
+    byte[] value;
+    try {
+      value = database.get(family(table), cacheOnly, key.array());
+    } catch (RocksDBException e) {
+      if (isMiss(e)) {
+        throw new CacheMiss();
+      }
+      throw e;
+    }
+    // RocksDB may report "the key may exist" as an empty value.
+    if (value != null && value.length == 0) {
+      throw new CacheMiss();
+    }
+    return Optional.ofNullable(value).map(Bytes::of);
+  }
+
+  private static boolean isMiss(RocksDBException e) {
+    return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+  }
+
+  /** Visits rows without the disk. Returns the rest of the span if that ends the visit. */
+  Optional<Span> visitCached(
+      Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor)
+      throws RocksDBException {
+    Bytes[] last = new Bytes[1];
+    Predicate<Row> tracking =
+        row -> {
+          last[0] = row.key();
+          return visitor.test(row);
+        };
+    try {
+      visit(table, moment, ReadTier.BLOCK_CACHE_TIER, span, tracking);
+      return Optional.empty();
+    } catch (RocksDBException e) {
+      if (isMiss(e)) {
+        return Optional.of(last[0] == null ? span : span.after(last[0]));
+      }
+      throw e;
+    }
+  }
+
   /** Visits the rows of a snapshot, or without one the current rows. */
   void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor)
       throws RocksDBException {
-    try (ReadOptions options = new ReadOptions().setSnapshot(moment);
+    visit(table, moment, ReadTier.READ_ALL_TIER, span, visitor);
+  }
+
+  private void visit(
+      Table table, @Nullable Snapshot moment, ReadTier tier, Span span, Predicate<Row> visitor)
+      throws RocksDBException {
+    if (span.isEmpty()) {
+      return;
+    }
+    try (ReadOptions options = new ReadOptions().setSnapshot(moment).setReadTier(tier);
         Slice end = new Slice(span.to().array());
         RocksIterator iterator =
             database.newIterator(family(table), options.setIterateUpperBound(end))) {
-      Row row = new IteratorRow(iterator);
       iterator.seek(span.from().array());
-      while (iterator.isValid() && visitor.test(row)) {
+      while (iterator.isValid() && visitor.test(new IteratorRow(iterator))) {
         iterator.next();
       }
       iterator.status();
@@ -271,15 +330,15 @@ final class RocksTables implements AutoCloseable {
   @Override
   public void close() {
     batch.close();
+    cacheOnly.close();
     families.forEach(ColumnFamilyHandle::close);
     database.close();
     tuning.close();
   }
 
-  private record IteratorRow(RocksIterator iterator) implements Row {
-    @Override
-    public Bytes key() {
-      return Bytes.of(iterator.key());
+  private record IteratorRow(RocksIterator iterator, Bytes key) implements Row {
+    IteratorRow(RocksIterator iterator) {
+      this(iterator, Bytes.of(iterator.key()));
     }
 
     @Override

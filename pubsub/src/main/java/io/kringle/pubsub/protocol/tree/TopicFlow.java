@@ -81,7 +81,10 @@ final class TopicFlow {
 
   /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
   boolean readLedger() {
-    Optional<Ledgers.Page> page = context.ledgers().readLocal(key, log.last());
+    // A new root begins at the end, and so has no use for the oldest messages, which may be on
+    // disk.
+    Optional<Ledgers.Page> page =
+        context.ledgers().readLocal(key, log.hasBegun() ? log.last() : Long.MAX_VALUE);
     page.ifPresent(some -> enter(some.epochs()));
     page.filter(some -> !log.hasBegun()).ifPresent(some -> log.begin(some.last()));
     while (page.filter(some -> log.last() < some.last()).isPresent()) {
@@ -195,15 +198,19 @@ final class TopicFlow {
       boolean more = found.get(found.size() - 1).sequence() < log.last();
       context.world().send(pull.requester(), new FetchResponse(name, pull.after(), found, more));
     } else if (isRoot) {
-      context
-          .ledgers()
-          .readLocal(key, pull.after())
-          .ifPresent(page -> context.world().send(pull.requester(), toResponse(page)));
+      context.ledgers().prefetchLocal(key, pull.after(), () -> respondFromLedger(pull));
     } else if (parent != null && pull.hops() < MAX_HOPS) {
       context
           .world()
           .send(parent, new FetchRequest(name, pull.after(), pull.requester(), pull.hops() + 1));
     }
+  }
+
+  private void respondFromLedger(FetchRequest pull) {
+    context
+        .ledgers()
+        .readLocal(key, pull.after())
+        .ifPresent(page -> context.world().send(pull.requester(), toResponse(page)));
   }
 
   private FetchResponse toResponse(Ledgers.Page page) {

@@ -153,11 +153,13 @@ public final class Leadership {
   /** Commits what a majority has, by an entry of this term (Raft, section 5.4.2); serves reads. */
   public void advance() {
     long candidate = members.agreed(progress -> progress.match, replica.log.durable());
-    if (candidate > replica.commit() && replica.log.termAt(candidate) == replica.term()) {
+    if (candidate > replica.commit()
+        && replica.log.termAt(candidate) == replica.term()
+        && replica.loader.loadedUpTo() > replica.commit()) {
       boolean settled = isSettled();
       busySince = node.world.now();
       members.reached(candidate);
-      applier.commitTo(candidate);
+      applier.commitLoaded(candidate);
       scheduleLazySend();
       if (!over && !settled && isSettled()) {
         settledAt = node.world.now();
@@ -177,6 +179,14 @@ public final class Leadership {
       lease.onReply();
       long confirmed = members.agreed(progress -> progress.ackedRound, reads.round());
       reads.serve(confirmed, replica.applied());
+    }
+  }
+
+  /** Continues to commit after a load. */
+  public void loaded() {
+    advance();
+    if (!over && replica.isAlive()) {
+      replica.touch();
     }
   }
 

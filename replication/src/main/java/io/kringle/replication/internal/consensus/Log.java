@@ -1,11 +1,16 @@
 package io.kringle.replication.internal.consensus;
 
+import static java.util.Objects.requireNonNull;
+
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Codec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +27,10 @@ public final class Log {
   private final ArcStorage storage;
   private final Codec codec;
   private final List<Slot> slots = new ArrayList<>();
+
+  /** The term from each index on, so that no lookup of a term reads from storage. */
+  private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
   private long cachedFrom;
   private long cachedBytes;
   private long base;
@@ -113,7 +122,12 @@ public final class Log {
     if (index == base) {
       return baseTerm;
     }
-    return index >= cachedFrom ? slot(index).term : entry(index).term();
+    if (index < base) {
+      throw missing(index);
+    }
+    return index >= cachedFrom
+        ? slot(index).term
+        : requireNonNull(terms.floorEntry(index)).getValue();
   }
 
   /** Whether the log has, or is based on, the entry of this index and term. */
@@ -147,13 +161,30 @@ public final class Log {
   private Bytes stored(long index) {
     List<ArcStorage.LogEntry> read = storage.log(arc, index, index, 1);
     if (index <= base || read.isEmpty()) {
-      throw new IllegalStateException(
-          "the Raft log of arc " + arc + " has no entry at index " + index);
+      throw missing(index);
     }
     return read.get(0).entry();
   }
 
+  private IllegalStateException missing(long index) {
+    return new IllegalStateException(
+        "the Raft log of arc " + arc + " has no entry at index " + index);
+  }
+
+  /** Whether the entries from {@code index} on can be read without the storage. */
+  boolean isCached(long index) {
+    return index >= cachedFrom;
+  }
+
+  /** Returns the reads of a {@link #slice}. */
+  Reads reads(long first, int maxBytes) {
+    return reader -> reader.log(arc, first, cachedFrom - 1, maxBytes);
+  }
+
   void add(Entry entry, Bytes bytes) {
+    if (entry.term() != lastTerm()) {
+      terms.put(last() + 1, entry.term());
+    }
     slots.add(new Slot(entry, bytes));
     written += bytes.size();
     cachedBytes += bytes.size();
@@ -186,6 +217,7 @@ public final class Log {
       dropped.forEach(slot -> cachedBytes -= slot.bytes.size());
       dropped.clear();
     }
+    terms.tailMap(index, true).clear();
     saved = Math.min(saved, index - 1);
     durable = Math.min(durable, index - 1);
     truncations++;
@@ -195,6 +227,8 @@ public final class Log {
   public void compactTo(long index) {
     baseTerm = termAt(index);
     base = index;
+    terms.headMap(index, false).clear();
+    terms.put(index, baseTerm);
     if (cachedFrom <= index) {
       List<Slot> dropped = slots.subList(0, (int) (index + 1 - cachedFrom));
       dropped.forEach(slot -> cachedBytes -= slot.bytes.size());
@@ -210,6 +244,8 @@ public final class Log {
     cachedFrom = index + 1;
     base = index;
     baseTerm = term;
+    terms.clear();
+    terms.put(index, term);
     saved = index;
     durable = index;
     truncations++;

@@ -84,6 +84,20 @@ public final class LogApplier {
     }
   }
 
+  /**
+   * Commits towards {@code index}, which the arc has committed, as far as the records of the
+   * entries are in memory. The replica's owner hears when more of them are.
+   */
+  void commitLoaded(long index) {
+    while (replica.isAlive() && !replica.isInstalling() && index > replica.commit()) {
+      long loaded = Math.min(index, replica.loader.loadedUpTo());
+      if (loaded <= replica.commit()) {
+        return;
+      }
+      commitTo(loaded);
+    }
+  }
+
   /** Applies those of the arc's committed splits that the local log contains. */
   public void applyKnown(List<PastSplit> splits) {
     splits.forEach(split -> applyKnown(split.index(), split.term()));

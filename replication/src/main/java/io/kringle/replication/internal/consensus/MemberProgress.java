@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.WritePressure;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,6 +27,9 @@ public final class MemberProgress {
   private static final int MAX_PROBES = 4;
 
   final Peer peer;
+
+  /** Loads the entries from {@code next} on. */
+  final Prefetch prefetch;
 
   /** The highest index that is known to be durable at the member. */
   long match;
@@ -78,7 +83,8 @@ public final class MemberProgress {
 
   private final Deque<Long> inFlight = new ArrayDeque<>();
 
-  MemberProgress(Peer peer, long next, long now) {
+  MemberProgress(Peer peer, long next, long now, ArcStorage storage) {
+    this.prefetch = new Prefetch(storage);
     this.peer = peer;
     this.next = next;
     this.heardAt = now;

@@ -42,7 +42,8 @@ public final class Quorum {
     for (Peer peer : newest.members()) {
       if (!node.isSelf(peer)) {
         others.computeIfAbsent(
-            peer.id(), id -> new MemberProgress(peer, replica.log.last() + 1, node.world.now()));
+            peer.id(),
+            id -> new MemberProgress(peer, replica.log.last() + 1, node.world.now(), node.storage));
       }
     }
   }

@@ -46,6 +46,7 @@ public final class Replica implements Journal.Writer {
   public final ArcClock clock;
   final LeaseGrant lease;
   public final RecordMachine machine;
+  final EntryLoader loader;
   private final Owner owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
   private long term;
@@ -63,6 +64,9 @@ public final class Replica implements Journal.Writer {
   /** Receives the storage events of a replica. */
   public interface Owner {
     void saved();
+
+    /** Called when the records of further entries are in memory, so that they can be committed. */
+    void loaded();
 
     /** Called when this turn's changes have been submitted to the disk. */
     void turnEnded();
@@ -84,6 +88,7 @@ public final class Replica implements Journal.Writer {
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
     this.machine = new RecordMachine(node.storage, node.codec, meta.watermark());
+    this.loader = new EntryLoader(this, owner::loaded);
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
     this.commit = meta.applied();
@@ -200,6 +205,7 @@ public final class Replica implements Journal.Writer {
     }
     log.truncateFrom(index);
     configurations.truncatedFrom(index);
+    loader.truncatedFrom(index);
     touch();
   }
 
@@ -320,6 +326,7 @@ public final class Replica implements Journal.Writer {
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);
     log.reset(offer.index(), offer.indexTerm());
+    loader.truncatedFrom(1);
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();
     commit = offer.index();
@@ -434,6 +441,8 @@ public final class Replica implements Journal.Writer {
 
   @Override
   public void turnEnded() {
+    // Loads what the new entries will read while they are replicated.
+    loader.loadedUpTo();
     owner.turnEnded();
   }
 

@@ -74,7 +74,10 @@ final class Replicator {
     }
     boolean sent = false;
     long last = lastFor(progress);
-    while (progress.hasWindow() && progress.next <= last && acceptsNext(progress)) {
+    while (progress.hasWindow()
+        && progress.next <= last
+        && isNextInMemory(progress)
+        && acceptsNext(progress)) {
       List<Bytes> slice = replica.log.slice(progress.next, BATCH_BYTES);
       List<Bytes> entries =
           slice.subList(0, (int) Math.min(slice.size(), last + 1 - progress.next));
@@ -88,6 +91,12 @@ final class Replicator {
     if (!sent && progress.sentRound < reads.round()) {
       sendEmpty(progress);
     }
+  }
+
+  /** Whether the entries for a member that lags can be read without waiting for the disk. */
+  private boolean isNextInMemory(MemberProgress progress) {
+    return replica.log.isCached(progress.next)
+        || progress.prefetch.isReady(replica.log.reads(progress.next, BATCH_BYTES), replica::touch);
   }
 
   private long lastFor(MemberProgress progress) {

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Election;
 import io.kringle.replication.internal.consensus.Follower;
@@ -81,7 +82,7 @@ public final class RaftGroup implements RoleTransitions {
     this.follower = new Follower(replica, this, applier, consistency);
     this.receiver = new SnapshotReceiver(replica, follower, applier, consistency, repair);
     this.availability = new Availability(this);
-    this.tally = new RecordTally(node.world, node.storage::count);
+    this.tally = new RecordTally(node.world, new Prefetch(node.storage), node.storage::count);
     this.absenceNotices = new AbsenceNotices(this);
     listen();
   }
@@ -229,6 +230,12 @@ public final class RaftGroup implements RoleTransitions {
     public void saved() {
       follower.saved();
       leadership().ifPresent(Leadership::advance);
+    }
+
+    @Override
+    public void loaded() {
+      follower.loaded();
+      leadership().ifPresent(Leadership::loaded);
     }
 
     @Override
@@ -389,7 +396,7 @@ public final class RaftGroup implements RoleTransitions {
    * changes of the configuration do not count, so the result for an unused arc is stable.
    */
   public boolean holdsData() {
-    return replica.node.storage.count(replica.range()) > 0
+    return !replica.node.storage.scan(replica.range(), Optional.empty(), 1).isEmpty()
         || replica
             .unapplied()
             .anyMatch(entry -> !(entry instanceof Entry.Noop || entry.isChange()));

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -34,14 +35,19 @@ final class CachePurge {
     position = Optional.empty();
   }
 
-  /** Appends the removals of the next page, and returns whether it was the last one. */
-  boolean advance() {
+  List<StoredRecord> nextPage(StorageReader reader) {
     Arc range = replica.range();
     Optional<RecordKey> after =
         position
             .filter(known -> known.term() == replica.term() && known.range().equals(range))
             .map(Position::last);
-    List<StoredRecord> page = replica.node.storage.scan(range, after, PAGE_BYTES);
+    return reader.scan(range, after, PAGE_BYTES);
+  }
+
+  /** Appends the removals of the next page, and returns whether it was the last one. */
+  boolean advance() {
+    Arc range = replica.range();
+    List<StoredRecord> page = nextPage(replica.node.storage);
     if (page.isEmpty()) {
       return true;
     }

@@ -4,6 +4,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
@@ -51,7 +52,7 @@ final class CollectionEraser {
 
   /** Whether a collection is being deleted. Continues a deletion of an earlier term. */
   boolean isDeleting(Id collection) {
-    if (!running.containsKey(collection) && !unmarked.contains(collection)) {
+    if (!isKnown(collection)) {
       if (service.item(collection, MARKER).isPresent()) {
         begin(collection);
       } else {
@@ -59,6 +60,11 @@ final class CollectionEraser {
       }
     }
     return running.containsKey(collection);
+  }
+
+  /** Whether {@link #isDeleting} need not read the marker. */
+  boolean isKnown(Id collection) {
+    return running.containsKey(collection) || unmarked.contains(collection);
   }
 
   boolean wasDeleted(Id collection) {
@@ -81,6 +87,7 @@ final class CollectionEraser {
 
   private final class Deletion {
     private final Id collection;
+    private final Prefetch prefetch = new Prefetch(node.storage);
     private Timer timer = Timer.NONE;
 
     /** The keys that stay; empty until the marker is proposed. */
@@ -110,7 +117,11 @@ final class CollectionEraser {
       if (kept.isEmpty()) {
         mark();
       } else if (!isEmpty) {
-        removeBatch(kept.get());
+        // The next step is scheduled already.
+        if (prefetch.isReady(
+            from -> ItemPrefetcher.scan(from, collection, cursor, PAGE_BYTES), () -> {})) {
+          removeBatch(kept.get());
+        }
       } else {
         finish();
       }

@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
@@ -20,7 +21,6 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
@@ -58,10 +58,12 @@ public final class CollectionService {
    * when the term ends, is left to another leader.
    */
   void handle(
-      Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+      Id sender,
+      CollectionMessage.CollectionRequest ask,
+      Optional<Message> request,
+      Consumer<ClientMessage.Reply> done) {
     Id collection = ask.collection();
     Optional<ItemCollections.Handler> handler = replica.node.collectionHandlers.of(collection);
-    Optional<Message> request = decode(ask.request());
     if (handler.isEmpty() || request.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
@@ -78,7 +80,19 @@ public final class CollectionService {
             () -> done.accept(new ClientMessage.Busy()));
   }
 
-  private Optional<Message> decode(Bytes request) {
+  /** Reads what {@link #handle} will read; without a request, what {@link #onItemsFound} will. */
+  void dryRun(StorageReader reader, Id collection, Optional<Message> request) {
+    ItemPrefetcher items = new ItemPrefetcher(reader, collection);
+    if (!eraser.isKnown(collection)) {
+      items.item(CollectionEraser.MARKER);
+    }
+    if (!offsets.containsKey(collection)) {
+      items.item(BackupRows.CLOCK_KEY);
+    }
+    replica.node.collectionHandlers.prefetch(collection, request, items);
+  }
+
+  Optional<Message> decode(Bytes request) {
     try {
       return Optional.of(replica.node.codec.decode(request.array()));
     } catch (MalformedMessageException unreadable) {
@@ -304,12 +318,9 @@ public final class CollectionService {
 
   /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
   public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
-    ArcStorage.RecordKey position =
-        new ArcStorage.RecordKey(collection, StorageKeys.ofCollectionItem(collection, after));
     List<ItemCollections.Item> items = new ArrayList<>();
     for (ArcStorage.StoredRecord stored :
-        replica.node.storage.scan(
-            new Arc(collection, collection.next()), Optional.of(position), maxBytes)) {
+        ItemPrefetcher.scan(replica.node.storage, collection, after, maxBytes)) {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
       if (opened.isEmpty()) {
         replica.damaged(collection);

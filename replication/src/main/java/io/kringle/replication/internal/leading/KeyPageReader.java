@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.StoredState;
@@ -10,6 +11,7 @@ import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Reads an arc's share of one page of a scan in key order, at the leader. */
 final class KeyPageReader {
@@ -39,13 +41,22 @@ final class KeyPageReader {
 
   /** Returns the page; empty if a record is corrupt. */
   Optional<RecordMessage.KeyPage> page() {
-    boolean withValues = !request.keysOnly() && !request.countOnly();
-    int wanted = request.countOnly() ? limit : share();
-    KeyWalk walk = new KeyWalk(replica, ids, wanted, withValues, this::list);
+    KeyWalk walk = walk(this::list);
     Optional<String> next = walk.run(request.prefix(), request.from());
     return walk.isDamaged()
         ? Optional.empty()
         : Optional.of(new RecordMessage.KeyPage(found, count, ids.to(), next));
+  }
+
+  /** Reads what {@link #page} will read. */
+  void dryRun(StorageReader reader) {
+    long now = replica.clock.now();
+    walk((key, state) -> !state.isExpired(now)).dryRun(reader, request.prefix(), request.from());
+  }
+
+  private KeyWalk walk(BiPredicate<String, StoredState> each) {
+    boolean withValues = !request.keysOnly() && !request.countOnly();
+    return new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
   }
 
   /**

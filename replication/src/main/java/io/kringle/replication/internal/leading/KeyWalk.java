@@ -3,6 +3,7 @@ package io.kringle.replication.internal.leading;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -65,26 +66,33 @@ final class KeyWalk {
    * the first of them that it did not visit.
    */
   Optional<String> run(String prefix, String from) {
+    Optional<String> stop = dryRun(replica.node.storage, prefix, from);
+    damaged.ifPresent(replica::damaged);
+    return stop;
+  }
+
+  /** Walks as {@link #run} does, but reports no damage. */
+  Optional<String> dryRun(StorageReader reader, String prefix, String from) {
     Predicate<String> isHidden = key -> !KeyScan.matches(prefix, key);
-    Optional<String> stop = run(prefix, from, isHidden);
+    Optional<String> stop = walk(reader, prefix, from, isHidden);
     return stop.filter(isHidden).isPresent() && !isDamaged()
-        ? run(prefix, AFTER_INTERNAL, key -> false)
+        ? walk(reader, prefix, AFTER_INTERNAL, key -> false)
         : stop;
   }
 
-  private Optional<String> run(String prefix, String from, Predicate<String> stopsAt) {
+  private Optional<String> walk(
+      StorageReader reader, String prefix, String from, Predicate<String> stopsAt) {
     next = Optional.empty();
-    replica.node.storage.keys(
+    reader.keys(
         prefix,
         from,
         key -> {
           if (StorageKeys.isReserved(key)) {
             return false;
           }
-          next = stopsAt.test(key) || !visit(key) ? Optional.of(key) : Optional.empty();
+          next = stopsAt.test(key) || !visit(reader, key) ? Optional.of(key) : Optional.empty();
           return next.isEmpty();
         });
-    damaged.ifPresent(replica::damaged);
     return next;
   }
 
@@ -94,7 +102,7 @@ final class KeyWalk {
   }
 
   /** Returns false if the key must wait for the next request. */
-  private boolean visit(String key) {
+  private boolean visit(StorageReader reader, String key) {
     if (keys++ >= MAX_KEYS || readBytes >= MAX_READ_BYTES) {
       return false;
     }
@@ -105,7 +113,7 @@ final class KeyWalk {
     if (records == limit) {
       return false;
     }
-    Optional<StoredState> state = replica.read(id, key);
+    Optional<StoredState> state = replica.machine.read(reader, id, key);
     if (state.isEmpty()) {
       damaged = Optional.of(id);
       return false;

@@ -2,7 +2,9 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.internal.machine.EntryReads;
 import io.kringle.replication.internal.machine.WriteBuffer;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
@@ -14,8 +16,24 @@ import java.util.Optional;
 public final class LedgerReader {
   private final Replica replica;
 
+  private final StorageReader source;
+  private final WriteBuffer stored;
+  private final boolean isDryRun;
+
   public LedgerReader(Replica replica) {
+    this(replica, replica.node.storage, false);
+  }
+
+  private LedgerReader(Replica replica, StorageReader source, boolean isDryRun) {
     this.replica = replica;
+    this.source = source;
+    this.stored = new WriteBuffer(source, replica.node.codec);
+    this.isDryRun = isDryRun;
+  }
+
+  /** Returns a reader that takes a missing batch for a cache miss, and reads ahead from there. */
+  public static LedgerReader dryRun(Replica replica, StorageReader source) {
+    return new LedgerReader(replica, source, true);
   }
 
   /** Returns a lower bound of the log index that all reads reflect. */
@@ -27,9 +45,7 @@ public final class LedgerReader {
   Optional<LedgerHead> head(Id ledger) {
     return reportIfCorrupt(
         ledger,
-        new WriteBuffer(replica.node.storage, replica.node.codec)
-            .stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger))
-            .or(LedgerHead.NONE));
+        stored.stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE));
   }
 
   /**
@@ -37,7 +53,6 @@ public final class LedgerReader {
    * under its first item, so a read that starts within a batch searches backwards.
    */
   Optional<LedgerItems> items(Id ledger, LedgerHead head, long sequence) {
-    WriteBuffer stored = new WriteBuffer(replica.node.storage, replica.node.codec);
     long lowest = Math.max(head.first(), sequence - Records.MAX_BATCH);
     Optional<LedgerItems> found = Optional.empty();
     boolean isDamaged = false;
@@ -47,11 +62,15 @@ public final class LedgerReader {
       isDamaged = here.isDamaged();
       found = here.value();
     }
-    return reportIfCorrupt(ledger, found.filter(items -> items.last() >= sequence));
+    Optional<LedgerItems> batch = found.filter(items -> items.last() >= sequence);
+    if (isDryRun && batch.isEmpty()) {
+      EntryReads.readAhead(source, ledger, sequence);
+    }
+    return reportIfCorrupt(ledger, batch);
   }
 
   private <T> Optional<T> reportIfCorrupt(Id ledger, Optional<T> found) {
-    if (found.isEmpty()) {
+    if (found.isEmpty() && !isDryRun) {
       replica.damaged(ledger);
     }
     return found;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.kringle.common.Bytes;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.LedgerMachine;
 import io.kringle.replication.messages.ClientMessage;
@@ -63,6 +64,15 @@ final class LedgerService {
   /** Releases the cache at the end of the term. */
   void end() {
     account.close();
+  }
+
+  /** Reads what adding some items will read; for none, what {@link #trim} will. */
+  void dryRun(StorageReader source, Id id, int items, int bytes) {
+    LedgerReader dryRun = LedgerReader.dryRun(replica, source);
+    Optional.ofNullable(open.get(id))
+        .map(known -> known.copy(dryRun))
+        .or(() -> OpenLedger.read(dryRun, id))
+        .ifPresent(ledger -> ledger.firstToKeep(replica.clock.now(), items, bytes));
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */

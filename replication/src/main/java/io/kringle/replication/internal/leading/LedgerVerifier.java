@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
@@ -42,10 +43,14 @@ final class LedgerVerifier {
     return range.equals(replica.range());
   }
 
+  List<ArcStorage.StoredRecord> nextChunk(StorageReader reader) {
+    return reader.scan(range, cursor, CHUNK_BYTES);
+  }
+
   /** Verifies the next chunk, and returns whether the result is final. */
   boolean advance() {
     if (!isComplete && broken.isEmpty()) {
-      List<ArcStorage.StoredRecord> chunk = replica.node.storage.scan(range, cursor, CHUNK_BYTES);
+      List<ArcStorage.StoredRecord> chunk = nextChunk(replica.node.storage);
       if (chunk.isEmpty()) {
         begin(Id.ZERO, LedgerHead.NONE);
         isComplete = true;

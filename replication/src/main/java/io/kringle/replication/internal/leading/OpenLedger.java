@@ -91,6 +91,16 @@ final class OpenLedger {
     return Optional.of(ledger);
   }
 
+  /** Returns a copy of what {@link #firstToKeep} depends on, for a dry run. */
+  OpenLedger copy(LedgerReader dryRun) {
+    OpenLedger copy = new OpenLedger(dryRun, id, forgotten);
+    copy.oldest = oldest;
+    copy.leaving = leaving;
+    copy.itemsInFlight = itemsInFlight;
+    copy.bytesInFlight = bytesInFlight;
+    return copy;
+  }
+
   /** Estimates the heap of this state. */
   long heapBytes() {
     return OWN_BYTES + (long) OPERATION_BYTES * byOperation.size();

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.replication.messages.stored.Entry;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Finds the records that changed after a Raft log index, for watchers. Every record stores the
@@ -30,6 +33,7 @@ import java.util.TreeMap;
 final class RecordChanges {
   private static final int MAX_KEYS = 1_024;
   private static final int LOOK_BACK = 512;
+  private static final int LOOK_BACK_BYTES = 4 << 20;
   private static final int CHUNK_BYTES = 256 * 1024;
 
   private final Replica replica;
@@ -40,23 +44,75 @@ final class RecordChanges {
   /** Starts with the keys at the end of the log, so that no watch needs a scan after a failover. */
   RecordChanges(Replica replica) {
     this.replica = replica;
-    this.since = Math.max(replica.log.base(), replica.applied() - LOOK_BACK);
-    Set<String> keys = new LinkedHashSet<>();
-    for (long index = since + 1; index <= replica.applied(); index++) {
-      Entry entry = replica.log.entry(index);
-      if (entry instanceof Entry.Put put) {
-        keys.add(put.write().key());
-      } else if (entry instanceof Entry.Expire expire) {
-        keys.add(expire.key());
-      } else if (entry instanceof Entry.RestoreRow restore
-          && !StorageKeys.isReserved(restore.key())) {
-        keys.add(restore.key());
-      }
-    }
-    keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
-    for (String key : keys) {
+    this.since = start(replica);
+    Stream<Entry> entries =
+        LongStream.rangeClosed(since + 1, replica.applied()).mapToObj(replica.log::entry);
+    for (String key : changedKeys(replica, entries)) {
       Optional<StoredState> state = replica.read(Id.ofKey(key), key);
       state.ifPresentOrElse(each -> update(key, each), () -> since = replica.applied());
+    }
+  }
+
+  private static long start(Replica replica) {
+    return Math.max(replica.log.base(), replica.applied() - LOOK_BACK);
+  }
+
+  private static Set<String> changedKeys(Replica replica, Stream<Entry> entries) {
+    Set<String> keys = new LinkedHashSet<>();
+    entries.forEach(
+        entry -> {
+          if (entry instanceof Entry.Put put) {
+            keys.add(put.write().key());
+          } else if (entry instanceof Entry.Expire expire) {
+            keys.add(expire.key());
+          } else if (entry instanceof Entry.RestoreRow restore
+              && !StorageKeys.isReserved(restore.key())) {
+            keys.add(restore.key());
+          }
+        });
+    keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
+    return keys;
+  }
+
+  /** Reads what the constructor will read. */
+  static void dryRunStart(StorageReader reader, Replica replica) {
+    Stream<Entry> entries =
+        reader.log(replica.arc, start(replica) + 1, replica.applied(), LOOK_BACK_BYTES).stream()
+            .map(stored -> (Entry) replica.node.codec.decode(stored.entry().array()));
+    changedKeys(replica, entries).forEach(key -> reader.record(Id.ofKey(key), key));
+  }
+
+  /** Reads what {@link #changesFor} will read, also if there is no instance yet. */
+  static void dryRun(
+      StorageReader reader,
+      Replica replica,
+      Optional<RecordChanges> known,
+      WatchMessage.WatchRequest request) {
+    Arc arc = request.within(replica.range());
+    long after = request.after();
+    if (after == WatchMessage.WatchRequest.FROM_NOW) {
+      return;
+    }
+    long since = known.map(changes -> changes.since).orElseGet(() -> start(replica));
+    if (request.exact()) {
+      reader.record(arc.from(), request.text());
+    } else if (request.target() == 0 && after >= since) {
+      known.ifPresent(changes -> changes.readRecent(reader, arc, request));
+    } else if (after == 0) {
+      new KeyWalk(replica, arc, MAX_KEYS, request.values(), (key, state) -> true)
+          .dryRun(reader, request.text(), request.fromKey());
+    } else {
+      reader.scan(arc, Optional.empty(), CHUNK_BYTES);
+    }
+  }
+
+  private void readRecent(StorageReader reader, Arc arc, WatchMessage.WatchRequest request) {
+    long bytes = 0;
+    for (ArcStorage.RecordKey at : byIndex.tailMap(request.after(), false).values()) {
+      // A stored record is larger than its change.
+      if (bytes <= 2L * CHUNK_BYTES && arc.contains(at.id()) && request.matches(at.key())) {
+        bytes += reader.record(at.id(), at.key()).map(record -> record.size()).orElse(0);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.Reads;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
@@ -27,8 +28,7 @@ final class RecordReader {
     this.reads = reads;
   }
 
-  void read(String key, Consumer<ClientMessage.Reply> done) {
-    Id id = Id.ofKey(key);
+  void read(Id id, String key, Consumer<ClientMessage.Reply> done) {
     if (!replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
@@ -38,10 +38,32 @@ final class RecordReader {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       replica.damaged(id);
     } else if (state.get().isExpired(replica.clock.now())) {
-      expireFirst(List.of(key), reply -> read(key, reply), done);
+      expireFirst(List.of(key), reply -> read(id, key, reply), done);
     } else {
       done.accept(RecordMessage.ReadReply.of(state.get().versioned(replica.clock.now())));
     }
+  }
+
+  /** Returns the reads of {@link #readAll}. */
+  Reads reads(Map<Integer, String> keys) {
+    return from -> {
+      long bytes = 0;
+      for (String key : keys.values()) {
+        // A stored record is larger than its value.
+        if (bytes <= 2L * ReadReplies.MAX_BYTES) {
+          bytes += from.record(Id.ofKey(key), key).map(Bytes::size).orElse(0);
+        }
+      }
+    };
+  }
+
+  /** Returns the reads of {@link #scan}. */
+  Reads reads(RecordMessage.ScanRequest scan) {
+    return from -> {
+      if (replica.range().contains(scan.id())) {
+        new KeyPageReader(replica, scan, new ArrayList<>()).dryRun(from);
+      }
+    };
   }
 
   /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
+import io.kringle.replication.Reads;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.LogApplier;
@@ -8,6 +9,7 @@ import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.internal.transfer.Audit;
+import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.HintMessage;
@@ -15,8 +17,10 @@ import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -44,6 +48,7 @@ public final class RecordService {
   private final WatchHub watches;
   private final HintSource hints;
   private boolean wasRestoring;
+  private boolean hasEnded;
   private long unconfirmedBytes;
 
   public RecordService(Replica replica, Leadership leadership) {
@@ -108,15 +113,20 @@ public final class RecordService {
 
   /** Admits a write to the key with this id, and replies when its entry is applied. */
   public void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    admit(id, () -> proposals.write(id, request, done), done);
+    Runnable write = () -> admit(id, () -> proposals.write(id, request, done), done);
+    inOrder(id, request.bytes(), Reads.record(id, request.key()), write, done);
   }
 
   public void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
-    admit(add.ledger(), () -> ledgerService.add(add, done), done);
+    Id id = add.ledger();
+    Reads rows = from -> ledgerService.dryRun(from, id, add.ops().size(), add.bytes());
+    inOrder(id, add.bytes(), rows, () -> admit(id, () -> ledgerService.add(add, done), done), done);
   }
 
   public void retain(LedgerMessage.Retain retain, Consumer<ClientMessage.Reply> done) {
-    admit(retain.ledger(), () -> ledgerService.retain(retain, done), done);
+    Id id = retain.ledger();
+    Reads rows = from -> ledgerService.dryRun(from, id, 0, 0);
+    inOrder(id, 0, rows, () -> admit(id, () -> ledgerService.retain(retain, done), done), done);
   }
 
   /**
@@ -125,14 +135,21 @@ public final class RecordService {
    */
   public void handle(
       Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
-    if (unconfirmedBytes >= MAX_UNCONFIRMED_BYTES) {
-      done.accept(new ClientMessage.Busy());
-      return;
-    }
-    admit(
-        ask.collection(),
-        () -> collections.handle(sender, ask, reply -> confirmReply(reply, done)),
-        done);
+    Id id = ask.collection();
+    Optional<Message> request = collections.decode(ask.request());
+    Runnable pass =
+        () -> collections.handle(sender, ask, request, reply -> confirmReply(reply, done));
+    Runnable start =
+        () -> {
+          if (unconfirmedBytes >= MAX_UNCONFIRMED_BYTES) {
+            done.accept(new ClientMessage.Busy());
+          } else {
+            admit(id, pass, done);
+          }
+        };
+    // The request waits in both its forms.
+    inOrder(
+        id, 2 * ask.request().size(), from -> collections.dryRun(from, id, request), start, done);
   }
 
   public void delete(
@@ -201,31 +218,44 @@ public final class RecordService {
   // Reads.
 
   public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
-    ReadQueue.Read request = reply -> reader.read(read.key(), reply);
+    Id id = Id.ofKey(read.key());
+    ReadQueue.Read request = reply -> reader.read(id, read.key(), reply);
     // The operator's access token must stay readable during a restore.
-    confirm(read.key().startsWith(Names.INTERNAL) ? request : unlessRestoring(request), done);
+    ReadQueue.Read checked =
+        read.key().startsWith(Names.INTERNAL) ? request : unlessRestoring(request);
+    inOrder(id, read.bytes(), Reads.record(id, read.key()), () -> confirm(checked, done), done);
   }
 
   public void readAll(Map<Integer, String> keys, ReadReplies together) {
-    confirm(unlessRestoring(reply -> reader.readAll(keys, together, reply)), together::take);
+    int bytes = keys.values().stream().mapToInt(String::length).sum();
+    readMany(
+        bytes, reader.reads(keys), reply -> reader.readAll(keys, together, reply), together::take);
   }
 
   public void readLedger(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
-    confirm(unlessRestoring(reply -> ledgerService.read(read, reply)), done);
+    Reads page = from -> LedgerReader.dryRun(replica, from).page(read.ledger(), read.after());
+    readMany(0, page, reply -> ledgerService.read(read, reply), done);
   }
 
   public void describeLedger(
       LedgerMessage.DescribeLedger request, Consumer<ClientMessage.Reply> done) {
-    confirm(unlessRestoring(reply -> ledgerService.describe(request.ledger(), reply)), done);
+    Reads summary = from -> LedgerReader.dryRun(replica, from).summary(request.ledger());
+    readMany(0, summary, reply -> ledgerService.describe(request.ledger(), reply), done);
   }
 
   public void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
-    confirm(unlessRestoring(reply -> reader.scan(scan, reply)), done);
+    readMany(0, reader.reads(scan), reply -> reader.scan(scan, reply), done);
   }
 
   public void watch(
       Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    readIndex(unlessRestoring(reply -> watches.handle(sender, request, reply)), done);
+    ReadQueue.Read poll = unlessRestoring(reply -> watches.handle(sender, request, reply));
+    Reads rows = from -> watches.dryRun(from, request);
+    if (request.exact()) {
+      inOrder(request.at(), request.text().length(), rows, () -> readIndex(poll, done), done);
+    } else {
+      inAnyOrder(request.text().length(), rows, () -> readIndex(poll, done), done);
+    }
   }
 
   public void report(HintMessage.CollectArc request, Consumer<ClientMessage.Reply> done) {
@@ -234,8 +264,15 @@ public final class RecordService {
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
   public void snapshot(
-      Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
-    readIndex(unlessRestoring(reply -> reply.accept(read.apply(replica))), done);
+      Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
+    ReadQueue.Read request = unlessRestoring(reply -> reply.accept(read.apply(replica)));
+    inAnyOrder(0, rows, () -> readIndex(request, done), done);
+  }
+
+  /** Takes a step of a restore, as {@link RestoreService#step} does. */
+  public void restoreStep(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
+    inAnyOrder(
+        0, from -> restore.dryRun(from, request.step()), () -> restore.step(request, done), done);
   }
 
   private ReadQueue.Read unlessRestoring(ReadQueue.Read request) {
@@ -276,8 +313,48 @@ public final class RecordService {
     }
   }
 
+  // Waiting for the disk.
+
+  private void inOrder(
+      Id id, int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+    if (!replica.node.waiting.inOrder(id, bytes, inTerm(rows), inTerm(start, done))) {
+      done.accept(new ClientMessage.Busy());
+    }
+  }
+
+  private void readMany(
+      int bytes, Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    inAnyOrder(bytes, rows, () -> confirm(unlessRestoring(request), done), done);
+  }
+
+  private void inAnyOrder(
+      int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+    if (!replica.node.waiting.inAnyOrder(bytes, inTerm(rows), inTerm(start, done))) {
+      done.accept(new ClientMessage.Busy());
+    }
+  }
+
+  private Reads inTerm(Reads rows) {
+    return from -> {
+      if (!hasEnded) {
+        rows.from(from);
+      }
+    };
+  }
+
+  private Runnable inTerm(Runnable start, Consumer<ClientMessage.Reply> done) {
+    return () -> {
+      if (hasEnded) {
+        done.accept(ClientMessage.NotLeader.UNKNOWN);
+      } else {
+        start.run();
+      }
+    };
+  }
+
   /** Ends the term, and replies to the waiting callers. */
   public void end() {
+    hasEnded = true;
     ledgerService.end();
     proposals.end();
     collections.end();

@@ -2,6 +2,8 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
@@ -9,6 +11,7 @@ import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Id;
@@ -55,6 +58,7 @@ final class RecordSweeper {
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
   private boolean isInFirstPass = true;
   private Timer timer = Timer.NONE;
+  private final Prefetch prefetch;
 
   /** When the last round ended; empty during a round. */
   private OptionalLong idleSince = OptionalLong.empty();
@@ -69,6 +73,7 @@ final class RecordSweeper {
     this.node = replica.node;
     this.leadership = leadership;
     this.expiry = expiry;
+    this.prefetch = new Prefetch(node.storage);
     this.ledgerService = ledgerService;
     this.collectionService = collectionService;
   }
@@ -79,7 +84,7 @@ final class RecordSweeper {
 
   /** Starts over, as after an election, because a restore has replaced the data. */
   void restart() {
-    timer.cancel();
+    end();
     cursor = Optional.empty();
     isInFirstPass = true;
     idleSince = OptionalLong.empty();
@@ -88,6 +93,7 @@ final class RecordSweeper {
 
   void end() {
     timer.cancel();
+    prefetch.cancel();
   }
 
   /** Whether records are left that this leader has not seen, and that may have deadlines. */
@@ -119,6 +125,9 @@ final class RecordSweeper {
       timer = node.world.after(MIN_PAUSE, this::step);
       return;
     }
+    if (!prefetch.isReady(this::dryRun, this::step)) {
+      return;
+    }
     List<ArcStorage.StoredRecord> chunk = node.storage.scan(replica.range(), cursor, CHUNK_BYTES);
     sweep(chunk);
     isInFirstPass &= !chunk.isEmpty();
@@ -128,6 +137,21 @@ final class RecordSweeper {
       idleSince = chunk.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
       timer = node.world.after(chunk.isEmpty() ? pause() : BETWEEN_CHUNKS, this::step);
     }
+  }
+
+  private void dryRun(StorageReader reader) {
+    Set<Id> collections = new LinkedHashSet<>();
+    for (ArcStorage.StoredRecord item : reader.scan(replica.range(), cursor, CHUNK_BYTES)) {
+      if (!StorageKeys.isReserved(item.key())) {
+        continue;
+      }
+      if (item.key().equals(StorageKeys.ofLedger(item.id()))) {
+        ledgerService.dryRun(reader, item.id(), 0, 0);
+      } else if (StorageKeys.keyOnCollection(item.key()).isPresent()) {
+        collections.add(item.id());
+      }
+    }
+    collections.forEach(id -> collectionService.dryRun(reader, id, Optional.empty()));
   }
 
   private Duration pause() {

@@ -7,6 +7,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.BackupMessage;
@@ -73,8 +74,17 @@ public final class RestoreService {
     return replica.watermark().isRestoring() || closesAt > replica.applied();
   }
 
+  /** Reads what {@link #step} will read. */
+  void dryRun(StorageReader reader, Step step) {
+    if (step == Step.VERIFY || step == Step.FINISH) {
+      currentVerifier().nextChunk(reader);
+    } else if (step == Step.CLOSE) {
+      purge.nextPage(reader);
+    }
+  }
+
   /** Takes one step of a restore, and replies once that is committed. */
-  public void step(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
+  void step(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
     if (!isReady(done)) {
       return;
     }
@@ -132,8 +142,7 @@ public final class RestoreService {
     if (lastRowAt > replica.applied()) {
       return Optional.of(new ClientMessage.Busy());
     }
-    LedgerVerifier current =
-        verifier.filter(LedgerVerifier::isCurrent).orElseGet(() -> new LedgerVerifier(replica));
+    LedgerVerifier current = currentVerifier();
     verifier = Optional.of(current);
     if (!current.advance()) {
       return Optional.of(new BackupMessage.StepTaken(replica.range(), false, true));
@@ -148,6 +157,10 @@ public final class RestoreService {
                         + ledger
                         + " are incomplete; repeat the restore, and if that fails too, the backup"
                         + " is invalid: restore another one into a new ring"));
+  }
+
+  private LedgerVerifier currentVerifier() {
+    return verifier.filter(LedgerVerifier::isCurrent).orElseGet(() -> new LedgerVerifier(replica));
   }
 
   private boolean hasMark(RestoreMark mark) {

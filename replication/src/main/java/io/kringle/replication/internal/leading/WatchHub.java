@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ClientMessage;
@@ -102,6 +103,16 @@ public final class WatchHub {
       done.accept(reply);
     } else {
       hold(share, request, done);
+    }
+  }
+
+  /** Reads what {@link #handle} will read. */
+  void dryRun(StorageReader reader, WatchMessage.WatchRequest request) {
+    if (changes.isEmpty()) {
+      RecordChanges.dryRunStart(reader, replica);
+    }
+    if (replica.range().contains(request.at())) {
+      RecordChanges.dryRun(reader, replica, changes, skipped(request));
     }
   }
 

@@ -140,7 +140,7 @@ public final class LedgerMachine {
     List<String> gone = new ArrayList<>();
     long forgotten = index;
     long next = head.first();
-    if (end - next > 2 && end - next <= MAX_UNREAD && isStart(ledger, end - 1)) {
+    if (mayTrimUnread(end - next) && isStart(ledger, end - 1)) {
       // The new head depends on the last batch alone, and removing an absent row has no effect.
       for (; next < end - 1; next++) {
         gone.add(StorageKeys.ofItem(ledger, next));
@@ -161,6 +161,11 @@ public final class LedgerMachine {
     gone.forEach(position -> buffer.remove(ledger, position));
     buffer.put(ledger, StorageKeys.ofLedger(ledger), head.trimmed(index, next, forgotten));
     return true;
+  }
+
+  /** Whether a trim of this many items is worth, and allowed, to read only its last batch. */
+  static boolean mayTrimUnread(long items) {
+    return items > 2 && items <= MAX_UNREAD;
   }
 
   /** Whether a batch starts at an item. */

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.BackupRows;
@@ -30,6 +31,7 @@ import java.util.Optional;
  * Entries for no valid record are ignored, and numbers saturate.
  */
 public final class RecordMachine {
+  private final Codec codec;
   private final WriteBuffer buffer;
   public final LedgerMachine ledgers;
   private TombstoneWatermark watermark;
@@ -38,6 +40,7 @@ public final class RecordMachine {
   private StoredState absent;
 
   public RecordMachine(ArcStorage storage, Codec codec, TombstoneWatermark watermark) {
+    this.codec = codec;
     this.buffer = new WriteBuffer(storage, codec);
     this.ledgers = new LedgerMachine(buffer);
     this.watermark = watermark;
@@ -70,7 +73,12 @@ public final class RecordMachine {
     return buffer.stored(StoredState.class, id, key).or(absent);
   }
 
-  /** As {@link #read}, but caches the record until its write is applied. */
+  /** Returns the applied state of a key as a reader sees it, which may be that of a dry run. */
+  public Optional<StoredState> read(StorageReader reader, Id id, String key) {
+    return new WriteBuffer(reader, codec).stored(StoredState.class, id, key).or(absent);
+  }
+
+  /** As {@link #read(Id, String)}, but caches the record until its write is applied. */
   public Optional<StoredState> readAhead(Id id, String key) {
     return buffer.readAhead(StoredState.class, id, key).or(absent);
   }

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.machine;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
@@ -20,7 +21,7 @@ public final class WriteBuffer {
 
   private static final int MAX_AHEAD_BYTES = 4 * 1024;
 
-  private final ArcStorage storage;
+  private final StorageReader storage;
   private final Codec codec;
 
   /** The pending changes; an empty value is a delete. */
@@ -35,7 +36,7 @@ public final class WriteBuffer {
    */
   private final Map<ArcStorage.RecordKey, Optional<Stored>> ahead = new HashMap<>();
 
-  public WriteBuffer(ArcStorage storage, Codec codec) {
+  public WriteBuffer(StorageReader storage, Codec codec) {
     this.storage = storage;
     this.codec = codec;
   }

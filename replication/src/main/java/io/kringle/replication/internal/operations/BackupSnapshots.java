@@ -3,6 +3,7 @@ package io.kringle.replication.internal.operations;
 import io.kringle.common.Failure;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.group.RaftGroups;
@@ -78,6 +79,24 @@ final class BackupSnapshots {
     return new Arc(at, !arc.isCircle() && new Arc(at, end).contains(arc.to()) ? arc.to() : end);
   }
 
+  /** Returns the reads of a page. A snapshot shares most of its blocks with the current records. */
+  Reads reads(ReadPage request) {
+    Optional<ArcStorage.RecordKey> after =
+        request
+            .after()
+            .map(bookmark -> StorageKeys.of(bookmark.key()))
+            .map(key -> request.includesCaches() ? key : StorageKeys.skippingCaches(key));
+    Optional<Arc> range =
+        after.isPresent()
+            ? Optional.ofNullable(open.get(request.backup())).map(snapshot -> snapshot.range)
+            : groups.at(request.at()).map(group -> range(group.replica.range(), request));
+    return reader -> range.ifPresent(arc -> Reads.chunk(arc, after, PAGE_BYTES).from(reader));
+  }
+
+  private static Arc range(Arc arc, ReadPage request) {
+    return request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc);
+  }
+
   /** Takes a snapshot of a replica whose leadership is confirmed, and returns the first page. */
   ClientMessage.Reply start(Replica replica, ReadPage request) {
     Arc arc = replica.range();
@@ -93,11 +112,7 @@ final class BackupSnapshots {
               + " backups, which is the maximum; retry later (an abandoned backup expires after a"
               + " minute)");
     }
-    Snapshot snapshot =
-        new Snapshot(
-            replica,
-            request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc),
-            request.includesCaches());
+    Snapshot snapshot = new Snapshot(replica, range(arc, request), request.includesCaches());
     open.put(request.backup(), snapshot);
     return page(request.backup(), snapshot, Optional.empty());
   }

@@ -4,6 +4,7 @@ import io.kringle.common.Callbacks;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Placement;
+import io.kringle.replication.Reads;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
@@ -76,10 +77,7 @@ public final class OperationServer {
         CollectionMessage.DeleteCollection.class,
         CollectionMessage.DeleteCollection::collection,
         RecordService::delete);
-    onLeader(
-        BackupMessage.TakeStep.class,
-        BackupMessage.TakeStep::at,
-        (here, request, reply) -> here.restore.step(request, reply));
+    onLeader(BackupMessage.TakeStep.class, BackupMessage.TakeStep::at, RecordService::restoreStep);
     onLeader(
         BackupMessage.WriteRows.class,
         BackupMessage.WriteRows::at,
@@ -91,7 +89,7 @@ public final class OperationServer {
     on(RecordMessage.ReadAll.class, this::readAll);
     on(RecordMessage.WriteAll.class, this::writeAll);
     on(LedgerMessage.AddAll.class, this::addAll);
-    on(RecordMessage.ReadStale.class, (read, reply) -> reply.accept(staleReply(read.key())));
+    on(RecordMessage.ReadStale.class, this::readStale);
     on(ClientMessage.Locate.class, this::locate);
     on(ClientMessage.NeighboursRequest.class, this::neighbours);
     on(
@@ -163,6 +161,14 @@ public final class OperationServer {
         .flatMap(here -> new LedgerReader(here).page(ledger, after));
   }
 
+  /** Runs an action once a {@link #ledgerPage} is in memory; never, if too many requests wait. */
+  void prefetchLedger(Id ledger, long after, Runnable then) {
+    Reads page =
+        from ->
+            replica(ledger).ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
+    node.waiting.inAnyOrder(0, page, then);
+  }
+
   /** Returns the applied index of the local replica of an id. */
   long applied(Id id) {
     return groups.at(id).map(group -> group.replica.known()).orElse(0L);
@@ -218,19 +224,21 @@ public final class OperationServer {
 
   /** A former leader still serves the snapshots that it has taken. */
   private void readPage(BackupMessage.ReadPage request, Consumer<ClientMessage.Reply> reply) {
+    Reads rows = snapshots.reads(request);
     if (request.after().isEmpty()) {
       leading(request.at(), reply)
-          .ifPresent(here -> here.snapshot(replica -> snapshots.start(replica, request), reply));
-    } else {
-      reply.accept(
-          snapshots
-              .resume(request.backup(), request.after().get())
-              .orElseGet(
-                  () ->
-                      leads(request.at())
-                          ? new BackupMessage.SnapshotLost()
-                          : elsewhere(request.at())));
+          .ifPresent(
+              here -> here.snapshot(rows, replica -> snapshots.start(replica, request), reply));
+    } else if (!node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
+      reply.accept(new ClientMessage.Busy());
     }
+  }
+
+  private ClientMessage.Reply nextPage(BackupMessage.ReadPage request) {
+    return snapshots
+        .resume(request.backup(), request.after().orElseThrow())
+        .orElseGet(
+            () -> leads(request.at()) ? new BackupMessage.SnapshotLost() : elsewhere(request.at()));
   }
 
   /** Returns the number of storage snapshots that backups hold on this node. */
@@ -238,9 +246,13 @@ public final class OperationServer {
     return snapshots.size();
   }
 
-  private ClientMessage.Reply staleReply(String key) {
-    Optional<Versioned> found = readStale(key);
-    return found.isPresent() ? RecordMessage.ReadReply.of(found.get()) : elsewhere(Id.ofKey(key));
+  private void readStale(RecordMessage.ReadStale read, Consumer<ClientMessage.Reply> reply) {
+    Id id = Id.ofKey(read.key());
+    readStale(
+        read.key(),
+        found ->
+            reply.accept(
+                found.isPresent() ? RecordMessage.ReadReply.of(found.get()) : elsewhere(id)));
   }
 
   private void locate(ClientMessage.Locate request, Consumer<ClientMessage.Reply> reply) {
@@ -322,9 +334,20 @@ public final class OperationServer {
         && group.replica.leader().map(Peer::id).equals(locate.unreachable());
   }
 
-  /** Reads a possibly stale record; empty if there is no consistent local replica. */
-  Optional<Versioned> readStale(String key) {
+  /**
+   * Reads a possibly stale record, within the call or later; empty if there is no consistent local
+   * replica, or too many requests wait for the disk.
+   */
+  void readStale(String key, Consumer<Optional<Versioned>> done) {
     Id id = Id.ofKey(key);
+    Runnable read = () -> done.accept(stored(id, key));
+    if (groups.at(id).isEmpty()
+        || !node.waiting.inOrder(id, key.length(), Reads.record(id, key), read)) {
+      done.accept(Optional.empty());
+    }
+  }
+
+  private Optional<Versioned> stored(Id id, String key) {
     return groups
         .at(id)
         .filter(group -> group.consistency.holds() && !group.replica.watermark().isRestoring())

@@ -172,6 +172,11 @@ public final class RingLedgers implements Ledgers {
   }
 
   @Override
+  public void prefetchLocal(Id ledger, long after, Runnable then) {
+    server.prefetchLedger(ledger, after, then);
+  }
+
+  @Override
   public void listen(Listener listener) {
     node.ledgerListeners.add(listener);
   }

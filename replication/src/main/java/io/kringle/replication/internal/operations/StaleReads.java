@@ -3,6 +3,7 @@ package io.kringle.replication.internal.operations;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
@@ -61,6 +62,11 @@ final class StaleReads {
     private final List<Id> asked = new ArrayList<>();
     private final Deque<Peer> hints = new ArrayDeque<>();
 
+    /** Whether the read waits for the local replica, and the timer that ends this wait. */
+    private boolean isLocal;
+
+    private Timer expiry = Timer.NONE;
+
     Read(String key, long deadline, Consumer<Result<Versioned>> done) {
       this.request = new RecordMessage.ReadStale(key);
       this.id = Id.ofKey(key);
@@ -69,13 +75,31 @@ final class StaleReads {
     }
 
     void begin() {
-      server
-          .readStale(request.key())
-          .ifPresentOrElse(
-              found ->
-                  client.later(
-                      this::finish, Result.ok(found), found.value().map(Bytes::size).orElse(0)),
-              this::sendToOwner);
+      isLocal = true;
+      server.readStale(request.key(), this::onLocal);
+      if (isLocal) {
+        // The disk is slow, and may never respond.
+        long left = Math.max(0, deadline - node.world.now());
+        expiry = node.world.after(Duration.ofNanos(left), () -> onLocal(Optional.empty()));
+      }
+    }
+
+    private void onLocal(Optional<Versioned> local) {
+      if (!isLocal) {
+        return;
+      }
+      isLocal = false;
+      boolean hasWaited = expiry != Timer.NONE;
+      expiry.cancel();
+      expiry = Timer.NONE;
+      if (local.isPresent()) {
+        int bytes = local.get().value().map(Bytes::size).orElse(0);
+        client.later(this::finish, Result.ok(local.get()), bytes);
+      } else if (hasWaited && node.world.now() >= deadline) {
+        next();
+      } else {
+        sendToOwner();
+      }
     }
 
     private AskOptions attemptOptions() {

@@ -2,6 +2,8 @@ package io.kringle.replication.internal.transfer;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.consensus.RecordConsistency;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.Digests;
@@ -75,6 +77,7 @@ public final class Audit {
     private final Digests digests;
     private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
     private Timer timer = Timer.NONE;
+    private final Prefetch prefetch = new Prefetch(replica.node.storage);
 
     Reading(long round, Arc arc, ArcStorage.View view) {
       this.round = round;
@@ -84,6 +87,10 @@ public final class Audit {
     }
 
     void next() {
+      // The view shares its blocks with the current records, some of which are newer.
+      if (!prefetch.isReady(Reads.chunk(arc, cursor, 2 * CHUNK_BYTES), this::next)) {
+        return;
+      }
       List<ArcStorage.StoredRecord> chunk = view.scan(arc, cursor, CHUNK_BYTES);
       chunk.forEach(digests::add);
       if (chunk.isEmpty()) {
@@ -96,6 +103,7 @@ public final class Audit {
 
     void close() {
       timer.cancel();
+      prefetch.cancel();
       view.close();
     }
   }

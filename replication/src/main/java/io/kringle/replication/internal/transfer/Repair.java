@@ -2,6 +2,8 @@ package io.kringle.replication.internal.transfer;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.DamagedSplitHalf;
 import io.kringle.replication.internal.consensus.Election;
@@ -56,6 +58,7 @@ public final class Repair {
 
   private Timer timer = Timer.NONE;
   private int nextSource;
+  private final Prefetch prefetch;
 
   public Repair(
       Replica replica, LogApplier applier, RecordConsistency consistency, Election election) {
@@ -64,6 +67,7 @@ public final class Repair {
     this.applier = applier;
     this.consistency = consistency;
     this.election = election;
+    this.prefetch = new Prefetch(node.storage);
   }
 
   public void listen(MessageDispatcher inbox) {
@@ -99,6 +103,7 @@ public final class Repair {
   }
 
   public void end() {
+    prefetch.cancel();
     timer.cancel();
     damaged = Optional.empty();
     next = Optional.empty();
@@ -169,6 +174,11 @@ public final class Repair {
             && replica.applied() >= request.applied()
             && replica.range().covers(wanted);
     if (!canHelp || !replica.configuration().includes(from)) {
+      return;
+    }
+    // A request that arrives during a load is dropped, and its sender repeats it.
+    Reads chunk = Reads.chunk(wanted, request.after().map(StorageKeys::of), CHUNK_BYTES);
+    if (!prefetch.isReady(chunk, () -> onRequest(from, request))) {
       return;
     }
     List<ArcStorage.StoredRecord> records =

@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.MemberProgress;
@@ -38,6 +40,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private final LogApplier applier;
   private final Transfers transfers;
   private final MemberProgress progress;
+  private final Prefetch prefetch;
   private Stage stage = Stage.WAITING;
 
   /** The snapshot reflects all entries up to this index; set from {@code OFFERED} on. */
@@ -70,6 +73,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     this.applier = applier;
     this.transfers = transfers;
     this.progress = progress;
+    this.prefetch = new Prefetch(node.storage);
     this.arc = replica.range();
   }
 
@@ -92,6 +96,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
       node.world.report(event("snapshot-aborted"));
     }
     over = true;
+    prefetch.cancel();
     transfers.end(this);
   }
 
@@ -126,7 +131,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   @Override
   public int proceed() {
-    if (over) {
+    if (over || (stage == Stage.SENDING && !isChunkInMemory())) {
       return 0;
     }
     awaiting = true;
@@ -140,6 +145,19 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     }
     offer.ifPresent(message -> node.send(progress.peer(), message));
     return 0;
+  }
+
+  private boolean isChunkInMemory() {
+    Reads chunk = Reads.chunk(arc, after.map(StorageKeys::of), node.config.transfer().chunkBytes());
+    return prefetch.isReady(chunk, this::loaded);
+  }
+
+  private void loaded() {
+    if (awaiting) {
+      repeat();
+    } else {
+      begin();
+    }
   }
 
   /** Prepares an offer of the current records. */

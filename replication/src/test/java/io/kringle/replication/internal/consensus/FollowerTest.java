@@ -71,6 +71,35 @@ final class FollowerTest {
   }
 
   @Test
+  void acknowledgesEntryAtOnceAndAppliesItWhenItsRecordIsLoaded() {
+    here.disk.cache.evict("k");
+    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
+    append(LEADER, 1, 0, 0, 2, new Entry.Noop(1), new Entry.Put(1, new OpId(1, 1), write, 0, 0));
+    assertThat(answerTo(LEADER).index()).isEqualTo(2);
+    assertThat(here.replica.applied()).isEqualTo(1);
+
+    here.world.run(here.disk.cache.loadTime);
+
+    assertThat(answerTo(LEADER).commit()).isEqualTo(2);
+    assertThat(here.replica.applied()).isEqualTo(2);
+  }
+
+  @Test
+  void acknowledgesOnlyALimitedNumberOfEntriesBeyondAMiss() {
+    here.disk.cache.evict("k");
+    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
+    append(LEADER, 1, 0, 0, 1, new Entry.Put(1, new OpId(1, 1), write, 0, 0));
+    for (long last = 1; last <= Follower.MAX_LAG; last++) {
+      append(LEADER, 1, last, 1, last, new Entry.Noop(1));
+    }
+    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG);
+
+    here.world.run(here.disk.cache.loadTime);
+
+    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG + 1);
+  }
+
+  @Test
   void rejectsAppendAfterGapAndReportsLastIndex() {
     here.haveLog(1, 1);
     append(LEADER, 2, 5, 2, 0, new Entry.Noop(2));

@@ -89,7 +89,7 @@ final class ReplicatorTest {
     here.haveLog(1, 1, 1, 2, 2, 2);
     here.replica.enterTerm(2);
     here.lead(false);
-    member = new MemberProgress(MEMBER, 7, here.world.now());
+    member = new MemberProgress(MEMBER, 7, here.world.now(), here.replica.node.storage);
   }
 
   private List<LogMessage.Append> sent() {

@@ -2,7 +2,9 @@ package io.kringle.replication.internal.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.protocol.Deaf;
+import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -30,7 +32,7 @@ final class RecordTallyTest {
     simulation.start(
         self,
         world -> {
-          tallies.add(new RecordTally(world, arc -> count()));
+          tallies.add(new RecordTally(world, new Prefetch(new Disk().open(world)), arc -> count()));
           return new Deaf();
         });
   }

@@ -14,6 +14,7 @@ import io.kringle.caches.messages.CacheMessage.Written;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView.Found;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -62,6 +63,20 @@ final class Shard implements ServiceState {
       return Optional.of(Failure.of(Failure.Kind.INVALID, "the key belongs to another shard"));
     }
     return arc().shards.contains(this) ? Optional.empty() : Optional.of(MOVED);
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof CacheMessage.Keyed keyed) {
+      items.item(CacheLayout.itemOf(keyed.key()));
+      if (!(request instanceof CacheMessage.Get)) {
+        items.item(CacheLayout.USAGES + keyed.key().cache());
+      }
+    } else if (request instanceof CacheMessage.Clear clear) {
+      items.items(
+          clear.after().isEmpty() ? CacheLayout.entriesOf(clear.cache()) : clear.after(),
+          PAGE_BYTES);
+    }
   }
 
   boolean isExpired(Entry entry) {

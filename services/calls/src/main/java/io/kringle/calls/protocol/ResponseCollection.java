@@ -9,9 +9,11 @@ import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
@@ -89,6 +91,13 @@ final class ResponseCollection implements ServiceState {
   public boolean hasDeadline() {
     long persisted = now() - ReplicatedService.MAX_CLOCK_LOSS.toMillis();
     return requests.values().stream().anyMatch(known -> known.until() >= persisted);
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher prefetcher) {
+    if (request instanceof Begin begin && requests.containsKey(begin.request())) {
+      prefetcher.item(ANSWER + begin.request());
+    }
   }
 
   void begin(Begin begin, OpenRequest<Verdict> open) {

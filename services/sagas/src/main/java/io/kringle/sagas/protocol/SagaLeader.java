@@ -5,7 +5,9 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
@@ -240,6 +242,18 @@ final class SagaLeader implements ServiceState {
 
   private long now() {
     return context.time();
+  }
+
+  /** The sagas that are under way were written recently, so only the others may be on disk. */
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof SagaMessage.StartSaga start) {
+      SagaTable.prefetch(start.id(), items);
+    } else if (request instanceof SagaMessage.FindSaga find) {
+      SagaTable.prefetch(find.id(), items);
+    } else if (request instanceof SagaMessage.AwaitSaga await) {
+      SagaTable.prefetch(await.id(), items);
+    }
   }
 
   @Override

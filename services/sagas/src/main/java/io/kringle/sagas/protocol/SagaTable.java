@@ -3,6 +3,7 @@ package io.kringle.sagas.protocol;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
@@ -123,6 +124,12 @@ final class SagaTable {
 
   Optional<SagaRecord> find(String id) {
     return items.find(SagaRecord.class, key(RECORD, id));
+  }
+
+  /** Names the record of a saga, and its input. */
+  static void prefetch(String id, ItemCollections.Prefetcher items) {
+    items.item(key(RECORD, id));
+    items.item(payloadKey(id, INPUT));
   }
 
   Optional<Bytes> input(String id) {

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
@@ -23,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,6 +40,8 @@ import java.util.random.RandomGenerator;
 public final class SimulatedDisk {
   /** The commit latency of a healthy disk. */
   public static final Duration QUICK = Duration.ofMillis(1);
+
+  private static final int MISS_INTERVAL = 3;
 
   private final Deque<List<Change>> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
@@ -59,6 +63,11 @@ public final class SimulatedDisk {
   /** Whether durable data is missing. */
   private boolean forgotten;
 
+  /** Draws the cache misses; empty if all data is in memory. */
+  private Optional<RandomGenerator> missRandom = Optional.empty();
+
+  private long blockingReads;
+
   /** A snapshot of the durable state, like a backup of a node's directory. */
   public static final class Copy {
     private final Tables tables;
@@ -71,6 +80,23 @@ public final class SimulatedDisk {
     public long sequence() {
       return tables.sequence();
     }
+  }
+
+  /**
+   * Lets reads miss the cache from the next start on, if the seed of the run is a multiple of
+   * three. Misses have a random stream of their own, so they change no other run.
+   *
+   * @param disk distinguishes the disks of a run
+   */
+  public void drawCacheMisses(long seed, long disk) {
+    if (seed % MISS_INTERVAL == 0) {
+      missRandom = Optional.of(new SplittableRandom(new SplittableRandom(seed).nextLong() + disk));
+    }
+  }
+
+  /** Returns the number of cache misses that would have blocked a real node. */
+  public long blockingReads() {
+    return blockingReads;
   }
 
   /** Sets the commit latency. Batches still become durable in order. */
@@ -231,12 +257,15 @@ public final class SimulatedDisk {
   final class Opened extends TableStorage {
     private final World world;
     private final Tables tables;
+    private final Optional<SimulatedCache> cache;
     private long lastDue;
+    private boolean closed;
 
     private Opened(World world, Tables tables) {
       this.world = world;
       this.tables = tables;
       this.lastDue = world.now();
+      this.cache = missRandom.map(random -> new SimulatedCache(world, tables, random));
     }
 
     @Override
@@ -248,6 +277,7 @@ public final class SimulatedDisk {
         return;
       }
       tables.commit(changes);
+      cache.ifPresent(rows -> rows.written(changes));
       inFlight.add(changes);
       lastDue = Math.max(lastDue, world.now() + delay.toNanos());
       world.after(
@@ -279,18 +309,63 @@ public final class SimulatedDisk {
     }
 
     @Override
+    public boolean prefetch(Reads reads, int maxLoads, Runnable loaded) {
+      if (cache.isEmpty()) {
+        return false;
+      }
+      List<Reads> misses = cache.get().misses(reads, maxLoads);
+      if (!misses.isEmpty()) {
+        cache
+            .get()
+            .load(
+                misses,
+                () -> {
+                  if (!closed) {
+                    loaded.run();
+                  }
+                });
+      }
+      return !misses.isEmpty();
+    }
+
+    @Override
+    public boolean isCached(Reads reads) {
+      return cache.isEmpty() || cache.get().misses(reads, 1).isEmpty();
+    }
+
+    @Override
     protected Optional<Bytes> get(Table table, Bytes key) {
+      cache.ifPresent(rows -> rows.use(table, key, this::blocked));
       return tables.get(table, key);
     }
 
     @Override
     protected void visit(Table table, Span span, Predicate<Row> visitor) {
-      tables.visit(table, span, visitor);
+      if (cache.isEmpty()) {
+        tables.visit(table, span, visitor);
+        return;
+      }
+      boolean[] hasMissed = {false};
+      tables.visit(
+          table,
+          span,
+          row -> {
+            cache.get().use(table, row.key(), () -> hasMissed[0] = true);
+            return visitor.test(row);
+          });
+      if (hasMissed[0]) {
+        blocked();
+      }
+    }
+
+    private void blocked() {
+      blockingReads++;
     }
 
     /** Makes the pending batches durable, because the node's timers no longer run. */
     @Override
     public void close() {
+      closed = true;
       inFlight.forEach(durable::commit);
       inFlight.clear();
       opened = Optional.empty();

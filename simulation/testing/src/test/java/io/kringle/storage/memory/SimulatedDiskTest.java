@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
+import io.kringle.replication.Reads;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -48,6 +49,28 @@ final class SimulatedDiskTest extends StorageContract {
     return List.of("1", "2", "3").stream()
         .filter(key -> next.record(Id.MAX, key).isPresent())
         .toList();
+  }
+
+  @Test
+  void seedDecidesWhetherReadsMissTheCache() {
+    Reads read = Reads.record(Id.MAX, "1");
+    disk.drawCacheMisses(1, 0);
+    ArcStorage inMemory = create();
+    assertThat(inMemory.isCached(read)).isTrue();
+    inMemory.close();
+
+    disk.drawCacheMisses(3, 0);
+    ArcStorage storage = create();
+    List<String> loaded = new ArrayList<>();
+    assertThat(storage.prefetch(read, 1, () -> loaded.add("1"))).isTrue();
+    steps.run();
+    read.from(storage);
+    assertThat(loaded).containsExactly("1");
+    assertThat(disk.blockingReads()).isZero();
+
+    now += Duration.ofMinutes(1).toNanos();
+    read.from(storage);
+    assertThat(disk.blockingReads()).isEqualTo(1);
   }
 
   @Test

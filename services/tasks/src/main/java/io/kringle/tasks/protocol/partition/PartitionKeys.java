@@ -5,6 +5,7 @@ import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,10 @@ final class PartitionKeys {
   static final String FOLLOWER = "w";
   static final String START_LOG = "q";
   static final String JOB = "j";
+
+  /** The prefixes under which a task can be found by its id. */
+  static final List<String> BY_ID =
+      List.of(MOVED, TASK, FOLLOWER_POINTER, OUTCOME, OUTPUT, DEAD_TASK);
 
   /** The offset added to the priority of a task with a wall-clock time. */
   private static final int BY_DATE = 4;

@@ -4,6 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
@@ -171,6 +172,15 @@ public final class PartitionLeader implements ServiceState {
           Failure.of(Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
     }
     return conflictsWithJob(request) ? Optional.of(partition.busy()) : Optional.empty();
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof TaskMessage.Enqueue enqueue) {
+      enqueue.tasks().forEach(task -> PartitionKeys.unique(task).ifPresent(items::item));
+    } else if (request instanceof TaskMessage.FindTask find) {
+      PartitionKeys.BY_ID.forEach(prefix -> items.item(prefix + find.id()));
+    }
   }
 
   @Override

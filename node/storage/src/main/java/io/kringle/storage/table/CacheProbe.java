@@ -1,0 +1,108 @@
+package io.kringle.storage.table;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage.LogEntry;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds the reads of a dry run that miss the cache. A read that misses finds nothing and the run
+ * goes on, so that independent misses can be loaded concurrently.
+ */
+public final class CacheProbe implements StorageReader {
+  /** A miss in the key index loads this many keys, because its visitor cannot leave its thread. */
+  private static final int KEYS_PER_LOAD = 2_048;
+
+  private final StorageReader cache;
+  private final int maxMisses;
+  private final List<Reads> misses = new ArrayList<>();
+
+  private CacheProbe(StorageReader cache, int maxMisses) {
+    this.cache = cache;
+    this.maxMisses = maxMisses;
+  }
+
+  /**
+   * Returns the first reads that miss. They hold only immutable values, so any thread may run them.
+   *
+   * @param cache throws {@link CacheMiss} instead of reading from disk
+   */
+  public static List<Reads> misses(Reads reads, StorageReader cache, int maxMisses) {
+    CacheProbe probe = new CacheProbe(cache, maxMisses);
+    reads.from(probe);
+    return probe.misses;
+  }
+
+  private <T> T probe(Function<StorageReader, T> read, T nothing) {
+    if (isFull()) {
+      return nothing;
+    }
+    try {
+      return read.apply(cache);
+    } catch (CacheMiss miss) {
+      misses.add(
+          disk -> {
+            T unused = read.apply(disk);
+          });
+      return nothing;
+    }
+  }
+
+  private boolean isFull() {
+    return misses.size() >= maxMisses;
+  }
+
+  @Override
+  public List<LogEntry> log(long arc, long first, long last, int maxBytes) {
+    return probe(reader -> reader.log(arc, first, last, maxBytes), List.of());
+  }
+
+  @Override
+  public Optional<Bytes> record(Id id, String key) {
+    return probe(reader -> reader.record(id, key), Optional.empty());
+  }
+
+  @Override
+  public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
+    return probe(reader -> reader.scan(arc, after, maxBytes), List.of());
+  }
+
+  @Override
+  public long count(Arc arc) {
+    return probe(reader -> reader.count(arc), 0L);
+  }
+
+  @Override
+  public void keys(String prefix, String from, Predicate<String> visitor) {
+    if (isFull()) {
+      return;
+    }
+    String[] last = {from};
+    try {
+      cache.keys(
+          prefix,
+          from,
+          key -> {
+            last[0] = key;
+            return visitor.test(key) && !isFull();
+          });
+    } catch (CacheMiss miss) {
+      String start = last[0];
+      misses.add(reader -> readKeys(reader, prefix, start));
+    }
+  }
+
+  private static void readKeys(StorageReader reader, String prefix, String from) {
+    int[] left = {KEYS_PER_LOAD};
+    reader.keys(prefix, from, key -> --left[0] > 0);
+  }
+}

@@ -1,0 +1,33 @@
+package io.kringle.replication;
+
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A dry run of the reads of a step, for {@link ArcStorage#prefetch}. It runs on the node's thread,
+ * any number of times, and must change nothing. Data that is not in memory appears to be absent.
+ */
+@FunctionalInterface
+public interface Reads {
+  /** Reads what the step will read. */
+  void from(StorageReader reader);
+
+  /** Returns the read of one record. */
+  static Reads record(Id id, String key) {
+    return reader -> reader.record(id, key);
+  }
+
+  /** Returns the reads of one chunk of a scan, and of the check whether a record follows it. */
+  static Reads chunk(Arc arc, Optional<RecordKey> after, int maxBytes) {
+    return reader -> {
+      List<StoredRecord> chunk = reader.scan(arc, after, maxBytes);
+      if (!chunk.isEmpty()) {
+        reader.scan(arc, Optional.of(StoredRecord.lastKey(chunk)), 1);
+      }
+    };
+  }
+}

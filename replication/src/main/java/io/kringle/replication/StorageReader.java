@@ -1,0 +1,41 @@
+package io.kringle.replication;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage.LogEntry;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Reads the logs, the records and the key index of an {@link ArcStorage}. */
+public interface StorageReader {
+  /**
+   * Returns log entries from {@code first} to {@code last} inclusive, up to {@code maxBytes} but at
+   * least one.
+   */
+  List<LogEntry> log(long arc, long first, long last, int maxBytes);
+
+  /** Returns the record of a key. */
+  Optional<Bytes> record(Id id, String key);
+
+  /**
+   * Returns records of an arc in clockwise order, starting after {@code after} if present.
+   *
+   * @param maxBytes limits the size of ids, keys and records; the first record may exceed it
+   */
+  List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
+
+  /**
+   * Visits the keys in the key index that have a prefix, in {@link KeyScan#ORDER}.
+   *
+   * @param from the lowest key to visit
+   * @param visitor returns false to stop; it may read from this storage, but not commit
+   */
+  void keys(String prefix, String from, Predicate<String> visitor);
+
+  /** Returns the estimated number of records on an arc. */
+  long count(Arc arc);
+}
