@@ -9,8 +9,11 @@ import io.kringle.common.Ranges;
 /** Validates the fields of lease messages. Each check throws {@link IllegalArgumentException}. */
 public final class LeaseFields {
 
-  /** The number of item collections over which lease names are spread. It is persisted. */
-  public static final int SHARDS = 64;
+  /**
+   * The number of item collections over which lease names are spread. It is persisted. At most this
+   * many nodes share the renewals of a ring, and a listing asks every shard.
+   */
+  public static final int SHARDS = 256;
 
   private LeaseFields() {}
 

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * Partitions lease names into a fixed number of shards. A fixed set lets all names of a shard share
  * one token counter, so a released lease leaves nothing behind.
  */
-final class LeaseShards {
+public final class LeaseShards {
 
   /** The collection of each shard. */
   static final List<Id> IDS =
@@ -28,7 +28,7 @@ final class LeaseShards {
   }
 
   /** Returns the collection that stores a name. */
-  static Id idOf(String name) {
+  public static Id idOf(String name) {
     return IDS.get(of(name));
   }
 }

@@ -19,8 +19,8 @@ final class LeaseMemoryTest extends LeaseRing {
     double held = metric(0, USED);
 
     leases.forEach(lease -> get(lease.release()));
-    assertThat(held - metric(0, USED)).isBetween(150_000.0, 300_000.0);
-    assertThat(metric(0, USED)).as("only the shards remain").isLessThan(64 * 2_048.0);
+    assertThat(held - metric(0, USED)).isBetween(150_000.0, 400_000.0);
+    assertThat(metric(0, USED)).as("only the shards remain").isLessThan(100 * 2_048.0);
     assertThat(metric(0, "leader_memory_limit_bytes")).isEqualTo(53_687_091.0);
   }
 }

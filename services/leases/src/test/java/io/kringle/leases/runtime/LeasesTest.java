@@ -214,7 +214,7 @@ class LeasesTest extends LeaseRing {
   @Test
   void leasesAreListedInPages() {
     List<String> names = IntStream.range(10, 35).mapToObj(i -> "job/" + i).toList();
-    names.forEach(name -> at(1).acquire(name, TTL, LIMIT));
+    names.forEach(name -> acquire(1, name));
     acquire(0, "other");
     assertThat(enqueue(2, "job/10")).isNotDone();
     run(3);
