@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
       SimOverlayCommand.class,
       SimRepairCommand.class,
       SimTreesCommand.class,
+      SimScaleCommand.class,
       SimEclipseCommand.class,
       SimCheckCommand.class
     })

@@ -23,6 +23,7 @@ final class NodeLog {
   private static final int LONGEST = 300;
 
   private final LongSupplier time;
+  private final boolean isEnabled;
   private final Deque<Entry> events = new ArrayDeque<>();
   private long forgotten;
 
@@ -33,11 +34,15 @@ final class NodeLog {
     }
   }
 
-  public NodeLog(LongSupplier time) {
+  public NodeLog(LongSupplier time, boolean isEnabled) {
+    this.isEnabled = isEnabled;
     this.time = time;
   }
 
   public void add(String what, Object peer, Object about) {
+    if (!isEnabled) {
+      return;
+    }
     if (events.size() == CAPACITY) {
       events.removeFirst();
       forgotten++;

@@ -1,5 +1,6 @@
 package io.kringle.testing;
 
+import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import java.util.List;
@@ -8,6 +9,11 @@ import java.util.List;
 public final class RingInspector {
 
   private RingInspector() {}
+
+  /** Returns the protocol layers of a node, which must only be read. */
+  public static NodeStack stack(SimulatedRing<?> ring, int node) {
+    return ring.up(node).instance().stack();
+  }
 
   /** Returns the storage of a node, which must only be read. */
   public static ArcStorage storage(SimulatedRing<?> ring, int node) {

@@ -31,6 +31,7 @@ final class SimulatedHost {
   private final Simulation simulation;
   private final Lockstep lockstep;
   private final StackFilter filter;
+  private final boolean hasLogs;
   private final Set<Endpoint> addresses = new HashSet<>();
 
   /** Creates a host without nodes. Settings for addresses and HTTP are ignored. */
@@ -40,7 +41,9 @@ final class SimulatedHost {
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin,
       Lockstep.Options options,
-      StackFilter filter) {
+      StackFilter filter,
+      boolean hasLogs) {
+    this.hasLogs = hasLogs;
     this.filter = filter;
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
@@ -64,6 +67,10 @@ final class SimulatedHost {
     Map<String, Object> merged = new LinkedHashMap<>(settings);
     merged.putAll(own);
     return configs.computeIfAbsent(merged, all -> NodeConfig.load(Optional.empty(), all));
+  }
+
+  NodeLog newLog() {
+    return new NodeLog(simulation::now, hasLogs);
   }
 
   Lockstep lockstep() {

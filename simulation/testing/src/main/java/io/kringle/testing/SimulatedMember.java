@@ -35,7 +35,7 @@ final class SimulatedMember<S> {
     this.number = number;
     this.config = config;
     this.directory = directory;
-    log = new NodeLog(host.simulation()::now);
+    log = host.newLog();
     log.add("**", at, "starts");
     instance = host.start(config, at, directory, seeds, log);
     service = instance.whenJoined(application);

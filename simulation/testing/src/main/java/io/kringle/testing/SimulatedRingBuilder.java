@@ -25,6 +25,7 @@ public final class SimulatedRingBuilder<S> {
   private int nodes = 5;
   private long seed = 1;
   private boolean hasSeedName;
+  private boolean hasLogs = true;
   private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
   private Consumer<Kringle> beforeJoin = node -> {};
   private Lockstep.Options handlers = new Lockstep.Options(false, Duration.ofSeconds(5));
@@ -87,6 +88,12 @@ public final class SimulatedRingBuilder<S> {
     return this;
   }
 
+  /** Leaves the {@linkplain SimulatedRing#log logs} empty, which saves memory in a large ring. */
+  public SimulatedRingBuilder<S> withoutLogs() {
+    hasLogs = false;
+    return this;
+  }
+
   /** Sets the codec of every node, as {@link io.kringle.KringleBuilder#codec} does. */
   public SimulatedRingBuilder<S> codec(KringleCodec codec) {
     payloadTypes = new PayloadTypes(Optional.of(codec));
@@ -102,6 +109,7 @@ public final class SimulatedRingBuilder<S> {
     SimulatedRingBuilder<T> typed = new SimulatedRingBuilder<>(settings, application);
     typed.handlers = handlers;
     typed.hasSeedName = hasSeedName;
+    typed.hasLogs = hasLogs;
     typed.payloadTypes = payloadTypes;
     return typed.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
   }
@@ -163,7 +171,8 @@ public final class SimulatedRingBuilder<S> {
       Function<UnaryOperator<Message>, Simulation> simulator, StackFilter filter) {
     SimulatedRing<S> ring =
         new SimulatedRing<>(
-            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers, filter),
+            new SimulatedHost(
+                simulator, settings, payloadTypes, beforeJoin, handlers, filter, hasLogs),
             service,
             hasSeedName);
     ring.form(nodes);

@@ -27,7 +27,8 @@ public final class CacheLayout {
 
   private CacheLayout() {}
 
-  static Id shardOf(CacheKey key) {
+  /** Returns the collection that stores a key. */
+  public static Id shardOf(CacheKey key) {
     return SHARDS.get(Math.floorMod(Id.ofKey(itemOf(key)).low(), CacheKey.SHARDS));
   }
 

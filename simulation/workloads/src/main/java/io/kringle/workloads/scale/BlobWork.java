@@ -1,0 +1,94 @@
+package io.kringle.workloads.scale;
+
+import io.kringle.KringleException;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.runtime.MemoryEngine;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Id;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Puts new blobs, and gets those of any node. The catalog is real, but no bytes move. */
+final class BlobWork implements Work {
+  private static final Duration INTERVAL = Duration.ofSeconds(60);
+  private static final Duration TRANSFER_TIME = Duration.ofMillis(200);
+
+  private final ScaleContext context;
+  private final Map<String, Holder> holders = new HashMap<>();
+  private final List<BlobId> acknowledged = new ArrayList<>();
+
+  private record Holder(BooleanSupplier isUp, MemoryEngine.Disk disk) {}
+
+  BlobWork(ScaleContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void install(ScaleNode node, BooleanSupplier isUp) {
+    MemoryEngine.Disk disk = new MemoryEngine.Disk();
+    holders.put(node.kringle().id(), new Holder(isUp, disk));
+    MemoryEngine.install(
+        node.kringle(),
+        disk,
+        TRANSFER_TIME,
+        id ->
+            Optional.ofNullable(holders.get(id))
+                .filter(holder -> holder.isUp().getAsBoolean())
+                .map(Holder::disk));
+  }
+
+  @Override
+  public void start(ScaleNode node) {
+    context.every(node, INTERVAL, () -> put(node, context.newName("blob-")));
+    context.every(
+        node, INTERVAL, () -> context.random().any(acknowledged).ifPresent(id -> get(node, id)));
+  }
+
+  private void put(ScaleNode node, String content) {
+    BlobId id = MemoryEngine.manifest(content).id();
+    context
+        .outcomes()
+        .follow(
+            Operation.of(node, "blob put", position(id)),
+            node.kringle().blobs().put(Path.of(content)),
+            stored -> acknowledged.add(id));
+  }
+
+  /** A blob that the ring does not know is lost, whatever has departed. */
+  private void get(ScaleNode node, BlobId id) {
+    context.untilSuccess(
+        Operation.of(node, "blob get", position(id)),
+        () ->
+            node.kringle()
+                .blobs()
+                .get(id.hex(), Path.of(id.hex()))
+                .thenApply(info -> true)
+                .exceptionallyCompose(
+                    thrown ->
+                        ApiFailures.cause(thrown) instanceof KringleException known
+                                && known.kind() == KringleException.Kind.NOT_FOUND
+                            ? CompletableFuture.completedFuture(false)
+                            : CompletableFuture.failedFuture(thrown)),
+        isFound -> {
+          if (!isFound) {
+            context.outcomes().lost("blob", id.hex() + " is unknown");
+          }
+        });
+  }
+
+  private static Id position(BlobId id) {
+    return Id.fromBytes(id.toBytes(), 0);
+  }
+
+  @Override
+  public void audit() {
+    acknowledged.forEach(id -> get(context.anyMember(), id));
+  }
+}

@@ -1,0 +1,73 @@
+package io.kringle.workloads.scale;
+
+import io.kringle.ring.Id;
+import io.kringle.sim.Report;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Sums up one cost by node and by cause, to show which cause grows with the ring. */
+final class Breakdown {
+  /** The number of causes in a report. */
+  private static final int MAX_CAUSES = 25;
+
+  private static final int MAX_CAUSES_OF_BUSIEST = 8;
+
+  private final Map<Id, Map<String, long[]>> nodes = new LinkedHashMap<>();
+
+  void add(Id node, String cause, long amount) {
+    nodes.computeIfAbsent(node, first -> new HashMap<>())
+            .computeIfAbsent(cause, first -> new long[1])[0] +=
+        amount;
+  }
+
+  private static long total(Map<String, long[]> causes) {
+    return causes.values().stream().mapToLong(amount -> amount[0]).sum();
+  }
+
+  private Map<String, long[]> busiest() {
+    return nodes.values().stream()
+        .max(Comparator.comparingLong(Breakdown::total))
+        .orElseGet(HashMap::new);
+  }
+
+  /** Returns the cost of the mean node of a ring of this size. */
+  double mean(int size) {
+    return (double) nodes.values().stream().mapToLong(Breakdown::total).sum() / size;
+  }
+
+  /** Returns the cost of the node with the highest cost. */
+  double max() {
+    return (double) total(busiest());
+  }
+
+  /** Returns the largest causes on the mean node, each divided by {@code divisor}. */
+  Report causesOfMean(int size, double divisor) {
+    Map<String, long[]> sums = new HashMap<>();
+    nodes
+        .values()
+        .forEach(
+            causes ->
+                causes.forEach(
+                    (cause, amount) ->
+                        sums.computeIfAbsent(cause, first -> new long[1])[0] += amount[0]));
+    return largest(sums, MAX_CAUSES, size * divisor);
+  }
+
+  /** Returns the largest causes on the busiest node, each divided by {@code divisor}. */
+  Report causesOfBusiest(double divisor) {
+    return largest(busiest(), MAX_CAUSES_OF_BUSIEST, divisor);
+  }
+
+  private static Report largest(Map<String, long[]> causes, int count, double divisor) {
+    Report report = new Report();
+    causes.entrySet().stream()
+        .sorted(
+            Comparator.<Map.Entry<String, long[]>>comparingLong(cause -> -cause.getValue()[0])
+                .thenComparing(Map.Entry::getKey))
+        .limit(count)
+        .forEach(cause -> report.add(cause.getKey(), cause.getValue()[0] / divisor));
+    return report;
+  }
+}

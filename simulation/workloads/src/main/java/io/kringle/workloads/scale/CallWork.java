@@ -1,0 +1,43 @@
+package io.kringle.workloads.scale;
+
+import io.kringle.CallOptions;
+import io.kringle.KringleService;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/** Calls a service that every node handles, at the owners of random keys. */
+final class CallWork implements Work {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(10));
+
+  private final ScaleContext context;
+
+  CallWork(ScaleContext context) {
+    this.context = context;
+  }
+
+  private static KringleService<String, String> service(ScaleNode node) {
+    return node.kringle().services().service("echo", String.class, String.class);
+  }
+
+  /** A node owns keys from the moment at which it joins. */
+  @Override
+  public void install(ScaleNode node, BooleanSupplier isUp) {
+    var unused = service(node).handle(request -> request);
+  }
+
+  @Override
+  public void start(ScaleNode node) {
+    context.every(node, INTERVAL, () -> call(node, context.newName("call-")));
+  }
+
+  private void call(ScaleNode node, String key) {
+    context
+        .outcomes()
+        .follow(
+            Operation.of(node, "call", Id.ofKey(key)),
+            service(node).call(key, key, OPTIONS),
+            response -> {});
+  }
+}

@@ -1,0 +1,61 @@
+package io.kringle.workloads.scale;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Checks that an acknowledged item reaches every receiver that listened to its channel before the
+ * item was sent, unless that receiver departs.
+ */
+final class Deliveries {
+  private final String what;
+  private final Map<String, List<ScaleNode>> listeners = new HashMap<>();
+
+  /** The receivers that each item has yet to reach. */
+  private final Map<String, Set<ScaleNode>> pending = new LinkedHashMap<>();
+
+  private final Set<String> acknowledged = new HashSet<>();
+
+  Deliveries(String what) {
+    this.what = what;
+  }
+
+  void listening(String channel, ScaleNode node) {
+    listeners.computeIfAbsent(channel, first -> new ArrayList<>()).add(node);
+  }
+
+  void sending(String channel, String item) {
+    pending.put(item, new LinkedHashSet<>(listeners.getOrDefault(channel, List.of())));
+  }
+
+  void acknowledged(String item) {
+    acknowledged.add(item);
+  }
+
+  void received(ScaleNode node, String item) {
+    Set<ScaleNode> receivers = pending.get(item);
+    if (receivers != null && receivers.remove(node) && receivers.isEmpty()) {
+      pending.remove(item);
+    }
+  }
+
+  /** Stops expecting the items of which a receiver was told that it may have missed them. */
+  void waive(ScaleNode node, Predicate<String> items) {
+    pending.keySet().stream().filter(items).toList().forEach(item -> received(node, item));
+  }
+
+  void check(Outcomes outcomes) {
+    pending.forEach(
+        (item, receivers) ->
+            receivers.stream()
+                .filter(node -> acknowledged.contains(item) && !node.hasDeparted())
+                .forEach(node -> outcomes.lost(what, item + " has not reached " + node)));
+  }
+}

@@ -1,0 +1,58 @@
+package io.kringle.workloads.scale;
+
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
+import io.kringle.node.Schemas;
+import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.testkit.Simulation;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts each delivered message for its sender and for its receiver, under the type of the
+ * innermost message that it carries.
+ */
+final class TrafficMeter implements Simulation.Watcher {
+  private final KryoCodec codec = new KryoCodec(Schemas.all());
+  private final Map<Class<?>, String> names = new HashMap<>();
+  private final Breakdown messages = new Breakdown();
+  private final Breakdown bytes = new Breakdown();
+
+  Breakdown messages() {
+    return messages;
+  }
+
+  Breakdown bytes() {
+    return bytes;
+  }
+
+  @Override
+  public void delivered(long now, Peer from, Peer to, Message message) {
+    int size = codec.encodeToBuffer(message);
+    String type = names.computeIfAbsent(innermost(message).getClass(), StateCensus::nameOf);
+    messages.add(from.id(), type, 1);
+    messages.add(to.id(), type, 1);
+    bytes.add(from.id(), type, size);
+    bytes.add(to.id(), type, size);
+  }
+
+  private Message innermost(Message message) {
+    if (message instanceof RoutingMessage.Hop hop) {
+      return inside(hop.body());
+    } else if (message instanceof RoutingMessage.Reply reply) {
+      return inside(reply.body());
+    } else if (message instanceof CollectionMessage.CollectionRequest request) {
+      return inside(request.request());
+    } else if (message instanceof CollectionMessage.CollectionReply reply) {
+      return inside(reply.answer());
+    }
+    return message;
+  }
+
+  private Message inside(Bytes body) {
+    return innermost(codec.decode(body.array()));
+  }
+}
