@@ -43,6 +43,7 @@ public final class ClientsCommand implements Runnable {
             () -> client.get(AdminPaths.CLIENTS).param("credential", credential),
             ClientPage.class,
             ClientPage::next)
+        .noTimeout()
         .forEach(
             page -> {
               isPartial |= page.partial();

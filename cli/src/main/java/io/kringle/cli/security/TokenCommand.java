@@ -71,6 +71,7 @@ public final class TokenCommand {
   void list(@Mixin ClientOptions node) {
     NodeClient client = node.client();
     new Pager<>(() -> client.get(AdminPaths.TOKENS), TokenJson.Page.class, TokenJson.Page::next)
+        .noTimeout()
         .forEach(page -> page.tokens().forEach(token -> node.print(token, format(token))));
   }
 

@@ -85,6 +85,7 @@ public final class ScanCommand implements Runnable {
     new Pager<>(
             () -> request(client, StorePaths.RECORDS), StoreJson.Page.class, StoreJson.Page::next)
         .limit(limit, PAGE_SIZE, StoreJson.Page::records)
+        .noTimeout()
         .forEach(
             page -> {
               page.records().forEach(this::print);
@@ -95,6 +96,7 @@ public final class ScanCommand implements Runnable {
   private void printKeys(NodeClient client) {
     new Pager<>(() -> request(client, StorePaths.KEYS), StoreJson.Keys.class, StoreJson.Keys::next)
         .limit(limit, PAGE_SIZE, StoreJson.Keys::keys)
+        .noTimeout()
         .forEach(
             page -> {
               page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));

@@ -7,6 +7,7 @@ const NODE_RADIUS = 178;
 const LABEL_RADIUS = 198;
 const INNER_RADIUS = 132;
 const MAX_LABELS = 24;
+const MAX_DOTS = 100;
 const MAX_LABEL_LENGTH = 10;
 const LABEL_HEIGHT = 19;
 
@@ -51,6 +52,10 @@ export function RingDiagram({ ring, located }) {
   const faded = (isRelevant) => (located && !isRelevant ? 'faded' : '');
   const stores = (node) => located?.members.some(({ id }) => id === node.id);
   const responding = nodes.filter((node) => !node.isAbsent).length;
+  // The dots of a large ring would hide each other, and its total would not fit the circle.
+  const isLarge = nodes.length > MAX_DOTS;
+  const dots = isLarge ? nodes.filter((node) => node.state !== 'up' || stores(node)) : nodes;
+  const ofAll = responding < nodes.length ? ` of ${nodes.length}` : '';
   const [keyX, keyY] = located ? point(position(located.id), ARC_RADIUS) : [];
   return html`
     <svg class="ring" viewBox="-290 -232 580 464" role="img"
@@ -68,7 +73,7 @@ export function RingDiagram({ ring, located }) {
         </g>`)}
       ${transfers.map(({ id, from, to }) => html`<path key=${id} class="transfer ${to.hue}" d=${chord(from.id, to.id)} />`)}
       ${located?.members.map(({ id }) => html`<path class="replica ${nodeOf(id).hue}" d=${chord(located.id, id)} />`)}
-      ${nodes.map((node) => {
+      ${dots.map((node) => {
         const [x, y] = point(position(node.id), NODE_RADIUS);
         return html`
           <g key=${node.id} class="node ${node.hue} ${node.isAbsent ? 'absent' : ''} ${faded(stores(node))}"
@@ -83,7 +88,7 @@ export function RingDiagram({ ring, located }) {
           ${clipped(node.name)}
         </text>`)}
       ${located ? html`<circle class="key" cx=${keyX} cy=${keyY} r="7" />` : html`
-        <text class="total" y="-6">${responding}${responding < nodes.length && ` of ${nodes.length}`}</text>
-        <text class="caption" y="30">${nodes.length === 1 ? 'node' : 'nodes'}</text>`}
+        <text class="total" y="-6">${responding}${!isLarge && ofAll}</text>
+        <text class="caption" y="30">${isLarge && `${ofAll} `}${nodes.length === 1 ? 'node' : 'nodes'}</text>`}
     </svg>`;
 }
