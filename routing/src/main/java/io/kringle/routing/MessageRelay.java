@@ -55,7 +55,7 @@ final class MessageRelay {
   private final NextHop nextHop;
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
-  private final ReplayWindow delivered = new ReplayWindow();
+  private final ReplayWindow seen = new ReplayWindow();
   final RelayHops hops;
 
   /** When this node last had a message relayed to each target. */
@@ -141,7 +141,10 @@ final class MessageRelay {
       deliver(message, listener);
     } else if (node.ring.ownsArc()) {
       acknowledgements.owe(from, message.sequence());
-      forward(message, List.of());
+      // Slow acknowledgements cause copies, which would otherwise multiply at each hop.
+      if (seen.add(message.origin().id(), message.number())) {
+        forward(message, List.of());
+      }
     } else {
       node.world.send(from, new Nack(message.sequence()));
     }
@@ -149,8 +152,7 @@ final class MessageRelay {
 
   private void deliver(Relayed relayed, RelayListener receiver) {
     Peer origin = relayed.origin();
-    if (origin.id().equals(node.ring.self().id())
-        || !delivered.add(origin.id(), relayed.number())) {
+    if (origin.id().equals(node.ring.self().id()) || !seen.add(origin.id(), relayed.number())) {
       return;
     }
     Message message;

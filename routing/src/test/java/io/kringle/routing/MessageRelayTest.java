@@ -110,6 +110,17 @@ class MessageRelayTest {
   }
 
   @Test
+  void aRelayForwardsOnlyTheFirstCopy() {
+    Node relay = ring.nodes.get(NODES / 2 - 1);
+    Relayed message = relayed(origin.peer, new Word("twice"));
+
+    relay.received(origin.peer, message);
+    relay.received(ring.peers.get(1), message);
+
+    assertThat(ring.sent(Relayed.class)).isOne();
+  }
+
+  @Test
   void aRequestToADeadMemberFailsBeforeItsTimeout() {
     fillOrigin();
     ring.kill(target);

@@ -39,7 +39,8 @@ final class ConnectionQuota {
 
   static final int HANDSHAKES_PER_SECOND = 50;
 
-  private static final String LIMIT_REACHED = "connection limit reached";
+  /** The reason for declining an optional connection, which is routine in a large ring. */
+  static final String DECLINED = "connection limit reached, use a relay";
 
   final ConnectionPolicy policy;
   private final TcpConfig config;
@@ -131,13 +132,13 @@ final class ConnectionQuota {
     if (isExhausted()) {
       abortOldestRetiring(ConnectionQuota::isOfMember);
     }
-    return isUnpinned && isExhausted() ? Optional.of(LIMIT_REACHED) : Optional.empty();
+    return isUnpinned && isExhausted() ? Optional.of("connection limit reached") : Optional.empty();
   }
 
   /** Returns why an optional connection is declined by a node that has this many, if it is. */
   Optional<String> optionalRefusal(Id id, int members) {
     return isUnpinned(id) && !policy.tryAccept(members, System.nanoTime())
-        ? Optional.of(LIMIT_REACHED)
+        ? Optional.of(DECLINED)
         : Optional.empty();
   }
 

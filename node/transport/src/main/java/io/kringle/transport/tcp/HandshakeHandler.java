@@ -341,7 +341,9 @@ final class HandshakeHandler {
       log.debug(line);
     }
     context.counters().refused(cause.reason());
-    context.inbound().connectionRejected(connection.remoteAddress(), cause.reason());
+    if (!cause.reason().endsWith(ConnectionQuota.DECLINED)) {
+      context.inbound().connectionRejected(connection.remoteAddress(), cause.reason());
+    }
     connection.markEnded(cause);
   }
 

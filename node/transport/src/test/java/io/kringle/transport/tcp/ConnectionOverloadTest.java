@@ -226,6 +226,7 @@ class ConnectionOverloadTest {
     assertThat(declined.declined).containsExactly(new Numbered(2));
     assertThat(full.received).doesNotContain(new Received(declined.self(), new Numbered(2)));
     assertThat(declined.unreachable).isEmpty();
+    assertThat(declined.rejections).isEmpty();
     assertThat(declined.<Boolean>on(it -> it.links().mayConnect(full.self().id()))).isFalse();
   }
 

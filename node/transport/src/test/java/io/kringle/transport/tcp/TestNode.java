@@ -67,6 +67,7 @@ final class TestNode implements Inbound, AutoCloseable {
   final AtomicInteger count = new AtomicInteger();
   final List<Lost> unreachable = new CopyOnWriteArrayList<>();
   final List<Message> declined = new CopyOnWriteArrayList<>();
+  final List<String> rejections = new CopyOnWriteArrayList<>();
   final List<Lost> tunnelFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactFailed = new CopyOnWriteArrayList<>();
   final List<Failed> contactRefused = new CopyOnWriteArrayList<>();
@@ -225,6 +226,11 @@ final class TestNode implements Inbound, AutoCloseable {
   @Override
   public void declined(Peer member, List<Message> unsent) {
     declined.addAll(unsent);
+  }
+
+  @Override
+  public void connectionRejected(String remote, String reason) {
+    rejections.add(reason);
   }
 
   @Override
