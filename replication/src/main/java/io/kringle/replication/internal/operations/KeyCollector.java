@@ -20,7 +20,7 @@ final class KeyCollector {
   private static final int MAX_BYTES = 4 << 20;
 
   /** The timeout starts again after this many requests, as a large ring needs more time. */
-  private static final int REQUESTS_PER_TIMEOUT = 250;
+  private static final int REQUESTS_PER_TIMEOUT = 50;
 
   /** Ends a scan whose leaders keep reporting tiny arcs. */
   private static final int MAX_REQUESTS = 100_000;
