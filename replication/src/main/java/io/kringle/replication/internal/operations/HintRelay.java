@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  */
 final class HintRelay {
   /** The age at which a report is replaced. */
-  static final Duration PERIOD = Duration.ofSeconds(3);
+  static final Duration PERIOD = Duration.ofMillis(3_500);
 
   /** The time for which a report is reused after its arrival, even if its round was slow. */
   static final Duration MIN_REUSE = Duration.ofMillis(500);

@@ -45,6 +45,9 @@ final class OpenWatch implements Watch {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
+  /** The number of places at which a new watch begins to find the arcs of a large ring. */
+  private static final int MAX_SECTORS = 32;
+
   /** Longer than the tree needs to replace a node, or all watchers would poll all leaders then. */
   private static final Duration MAX_UNREPORTED = Duration.ofSeconds(15);
 
@@ -59,6 +62,9 @@ final class OpenWatch implements Watch {
   private final Consumer<OpenWatch> whenAdmitted;
   private final Consumer<OpenWatch> whenClosed;
   private final TreeMap<Id, WatchRange> ranges = new TreeMap<>();
+
+  /** The ranges that have not caught up yet. */
+  private final Set<WatchRange> unconfirmed = new LinkedHashSet<>();
 
   /** The replies that wait for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
@@ -108,9 +114,13 @@ final class OpenWatch implements Watch {
     this.listener = listener;
     this.whenClosed = whenClosed;
     Id id = Id.ofKey(what.text());
-    Arc all = what.isPrefix() ? Arc.CIRCLE : new Arc(id, id.next());
+    List<Arc> parts =
+        what.isPrefix()
+            ? node.ring.leafSet().sectors(MAX_SECTORS)
+            : List.of(new Arc(id, id.next()));
     long index = what.fromNow() ? WatchMessage.WatchRequest.FROM_NOW : 0;
-    ranges.put(all.from(), new WatchRange(all.from(), all.to(), index));
+    parts.forEach(part -> ranges.put(part.from(), new WatchRange(part.from(), part.to(), index)));
+    unconfirmed.addAll(ranges.values());
   }
 
   /**
@@ -305,8 +315,10 @@ final class OpenWatch implements Watch {
         .ifPresent(
             rest -> {
               ranges.put(rest.from(), rest);
+              track(rest);
               poll(rest);
             });
+    track(range);
     List<WatchEvent> events = new ArrayList<>();
     if (reply.reset()) {
       isCurrent = false;
@@ -314,7 +326,7 @@ final class OpenWatch implements Watch {
       events.add(new WatchEvent.Reset(range.arc()));
     }
     reply.changes().forEach(change -> event(change).ifPresent(events::add));
-    if (!isCurrent && ranges.values().stream().allMatch(WatchRange::isConfirmed)) {
+    if (!isCurrent && unconfirmed.isEmpty()) {
       isCurrent = true;
       events.add(new WatchEvent.Current());
     }
@@ -329,6 +341,14 @@ final class OpenWatch implements Watch {
     memory.take(bytes);
     batches.add(new Batch(events, range, asOf, bytes));
     deliver();
+  }
+
+  private void track(WatchRange range) {
+    if (range.isConfirmed()) {
+      unconfirmed.remove(range);
+    } else {
+      unconfirmed.add(range);
+    }
   }
 
   private Optional<WatchEvent> event(WatchMessage.Change change) {
