@@ -36,6 +36,11 @@ import java.util.function.Predicate;
 public final class ClientRing implements Membership {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /** The interval after {@link #SETTLING} without a change or failure. It saves idle traffic. */
+  private static final Duration CALM_POLL_INTERVAL = Duration.ofSeconds(30);
+
+  private static final Duration SETTLING = Duration.ofMinutes(1);
   private static final int MAX_PROBES = 64;
 
   /** A client that knows its ring starts without a member after this time. */
@@ -60,6 +65,8 @@ public final class ClientRing implements Membership {
   private List<Peer> reported = List.of();
 
   private long digest;
+  private long disturbedAt;
+  private long polledAt;
   private Consumer<Result<Id>> done = result -> {};
   private Timer polling = Timer.NONE;
   private Timer entering = Timer.NONE;
@@ -141,10 +148,15 @@ public final class ClientRing implements Membership {
 
   private void poll() {
     members.expire();
+    long now = world.now();
     if (contact.isEmpty()) {
+      disturbedAt = now;
       search.start();
     }
-    probeContact();
+    if (now - disturbedAt < SETTLING.toNanos() || now - polledAt >= CALM_POLL_INTERVAL.toNanos()) {
+      polledAt = now;
+      probeContact();
+    }
   }
 
   /** Probes the contact, or else the best candidate. */
@@ -295,6 +307,7 @@ public final class ClientRing implements Membership {
       return;
     }
     leaves = after;
+    disturbedAt = world.now();
     each(listener -> listener.leafSetChanged(before, after));
     for (Peer leaf : before.peers()) {
       if (!after.peers().contains(leaf)) {
@@ -437,6 +450,7 @@ public final class ClientRing implements Membership {
   @Override
   public void suspect(Peer peer) {
     if (isMember(peer) && !isFailed(peer.id())) {
+      disturbedAt = world.now();
       probe(peer);
     }
   }

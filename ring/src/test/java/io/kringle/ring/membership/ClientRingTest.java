@@ -184,6 +184,25 @@ final class ClientRingTest extends OneNode {
     assertThat(client.probing()).isZero();
   }
 
+  private int pollsDuring(Duration time) {
+    int polls = 0;
+    for (long i = 0; i < time.dividedBy(POLL); i++) {
+      world.pass(POLL);
+      polls += world.take(NEAR, LeavesRequest.class).size();
+      report(NEAR);
+    }
+    return polls;
+  }
+
+  @Test
+  void pollsAreRareWhileNothingChanges() {
+    joined();
+    pollsDuring(Duration.ofMinutes(1));
+    assertThat(pollsDuring(Duration.ofMinutes(1))).isEqualTo(2);
+    farDies();
+    assertThat(pollsDuring(POLL.multipliedBy(5))).isEqualTo(5);
+  }
+
   @Test
   void aMoreDistantMemberDoesNotReplaceTheContact() {
     joined();

@@ -22,7 +22,7 @@ public record NatConfig(
     String whenUnreachable,
     int punchAttempts) {
 
-  /** The mean interval at which a node renews its reservations, which last three times as long. */
+  /** The mean interval at which a node renews new reservations, which last three times as long. */
   public static final Duration RENEWAL = Duration.ofSeconds(10);
 
   /** The defaults of {@code reference.conf}. */

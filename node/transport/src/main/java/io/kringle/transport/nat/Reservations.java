@@ -26,6 +26,11 @@ final class Reservations {
   private static final int WANTED = 2;
   private static final int MAX_LEARNT = 16;
   private static final int RENEWALS_PER_LIFETIME = 3;
+
+  /** The interval after {@value #SETTLING_RENEWALS} renewals at the same members. */
+  private static final Duration CALM_RENEWAL = NatConfig.RENEWAL.multipliedBy(4);
+
+  private static final int SETTLING_RENEWALS = 6;
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final NatContext context;
@@ -37,6 +42,7 @@ final class Reservations {
   private final Set<Id> skipped = new LinkedHashSet<>();
 
   private final BoundedMap<Id, Peer> learnt = new BoundedMap<>(MAX_LEARNT);
+  private int calmRenewals;
   private Timer next = Timer.NONE;
 
   Reservations(NatContext context, PublicAddress address) {
@@ -51,9 +57,14 @@ final class Reservations {
   /** Renews now, and periodically from then on. */
   void renew() {
     skipped.clear();
+    calmRenewals = Math.min(calmRenewals + 1, SETTLING_RENEWALS);
     relays().forEach(this::reserve);
     choose();
-    renewAfter(held.isEmpty() ? RETRY : BackOff.jitter(NatConfig.RENEWAL, context.world.random()));
+    renewAfter(held.isEmpty() ? RETRY : BackOff.jitter(interval(), context.world.random()));
+  }
+
+  private Duration interval() {
+    return calmRenewals < SETTLING_RENEWALS ? NatConfig.RENEWAL : CALM_RENEWAL;
   }
 
   private void renewAfter(Duration delay) {
@@ -93,7 +104,7 @@ final class Reservations {
 
   private void reserve(Peer member) {
     if (asking.add(member.id())) {
-      long millis = NatConfig.RENEWAL.multipliedBy(RENEWALS_PER_LIFETIME).toMillis();
+      long millis = interval().multipliedBy(RENEWALS_PER_LIFETIME).toMillis();
       context.ask(
           member,
           number -> new Reserve(number, millis, address.dialable()),
@@ -105,7 +116,9 @@ final class Reservations {
   private void responded(Peer member, Result<Reserved> result) {
     asking.remove(member.id());
     if (result instanceof Result.Ok<Reserved> ok) {
-      held.put(member.id(), member);
+      if (held.put(member.id(), member) == null) {
+        calmRenewals = 0;
+      }
       ok.value().closest().forEach(closer -> learnt.putNewest(closer.id(), closer));
       ok.value().observed().ifPresent(seen -> address.observed(member, seen));
     } else if (result instanceof Result.Failed<Reserved> error) {

@@ -276,7 +276,10 @@ final class Connection extends ByteToMessageDecoder {
     while (in.readableBytes() >= FrameQueue.HEADER
         && (phase == Phase.OPEN || phase == Phase.RETIRING)) {
       int length = in.getInt(in.readerIndex());
-      if (length < 0 || length > context.config().limits().maxFrameBytes()) {
+      if (length == FrameQueue.PING_REQUEST && path.isWatched()) {
+        in.skipBytes(FrameQueue.HEADER);
+        pingRead(true);
+      } else if (length < 0 || length > context.config().limits().maxFrameBytes()) {
         fail("the peer's message is too large: " + Integer.toUnsignedString(length) + " bytes");
       } else if (in.readableBytes() - FrameQueue.HEADER < length) {
         return;
@@ -291,11 +294,12 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private void frame(ByteBuf in, int length) {
-    context.counters().bytesIn += FrameQueue.HEADER + length;
-    activity.frameRead(length > 0);
-    if (length == 0) {
+    if (length == FrameQueue.PING) {
+      pingRead(false);
       return;
     }
+    context.counters().bytesIn += FrameQueue.HEADER + length;
+    activity.frameRead(true);
     context.counters().framesIn++;
     byte[] bytes = context.scratch().ofLength(length);
     in.readBytes(bytes, 0, length);
@@ -308,6 +312,14 @@ final class Connection extends ByteToMessageDecoder {
       return;
     }
     received(message);
+  }
+
+  private void pingRead(boolean isRequest) {
+    context.counters().bytesIn += FrameQueue.HEADER;
+    activity.frameRead(false);
+    if (path.pingRead(isRequest)) {
+      ping(FrameQueue.PING);
+    }
   }
 
   private void received(Message message) {
@@ -333,6 +345,7 @@ final class Connection extends ByteToMessageDecoder {
   /** Writes all of {@code queue}; {@code done} runs when the bytes are written or lost. */
   void write(FrameQueue queue, Runnable done) {
     activity.writing(queue.bytes(), System.nanoTime());
+    path.wrote();
     queue.writeTo(
         channel(),
         () -> {
@@ -341,10 +354,11 @@ final class Connection extends ByteToMessageDecoder {
         });
   }
 
-  private void ping() {
+  private void ping(int header) {
     activity.pinging();
     channel()
-        .writeAndFlush(Unpooled.buffer(FrameQueue.HEADER).writeInt(0), channel().voidPromise());
+        .writeAndFlush(
+            Unpooled.buffer(FrameQueue.HEADER).writeInt(header), channel().voidPromise());
   }
 
   /** Sends a {@link GoAway} as the last message, and reads until the peer's arrives. */
@@ -451,25 +465,26 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private void tickOpen(TcpConfig.Timeouts timeouts, long now) {
-    Optional<String> failure = activity.failure(channel(), timeouts, now);
+    Optional<String> failure = activity.failure(channel(), timeouts, path.isWatched(), now);
     if (handshake.isCertificateInvalid()) {
       fail("its certificate has expired, was revoked, or is no longer trusted");
     } else if (failure.isPresent()) {
       fail(failure.get());
-    } else if (activity.needsPing(timeouts.ping(), now)) {
-      ping();
+    } else if (!path.isWatched() && activity.needsPing(timeouts.ping(), now)) {
+      ping(FrameQueue.PING);
     }
   }
 
   /** Keeps a watched path alive, or gives it up; called every {@link PathMonitor#TICK}. */
-  void watchPath(Duration timeout, long now) {
+  void watchPath(Duration timeout) {
     if (!path.isWatched() || phase == Phase.FAILED) {
       return;
     }
-    if (path.isSilentAfterTick(timeout)) {
+    PathMonitor.Action action = path.tick(timeout, isRetiring());
+    if (action == PathMonitor.Action.GIVE_UP) {
       fail("the path is dead: nothing has arrived for " + timeout.toMillis() + " ms");
-    } else if (activity.needsPing(PathMonitor.PING, now)) {
-      ping();
+    } else if (action != PathMonitor.Action.NONE) {
+      ping(action == PathMonitor.Action.PING ? FrameQueue.PING : FrameQueue.PING_REQUEST);
     }
   }
 }

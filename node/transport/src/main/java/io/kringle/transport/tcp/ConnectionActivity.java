@@ -104,13 +104,14 @@ final class ConnectionActivity {
     writes.written();
   }
 
-  /** Returns why the peer counts as unreachable, if it does. */
-  Optional<String> failure(Channel channel, TcpConfig.Timeouts timeouts, long now) {
+  /** Returns why the peer counts as unreachable, if it does. A watched path may be silent. */
+  Optional<String> failure(
+      Channel channel, TcpConfig.Timeouts timeouts, boolean isWatched, long now) {
     if (midFrame && isOver(progressAt, timeouts.frame(), now)) {
       return Optional.of("timed out waiting for the rest of a partly received message");
     } else if (isOver(writes.stuckSince(channel, now), timeouts.stalled(), now)) {
       return Optional.of("write timed out: the peer has stopped reading");
-    } else if (isOver(lastRead, timeouts.silence(), now)) {
+    } else if (!isWatched && isOver(lastRead, timeouts.silence(), now)) {
       return Optional.of("read timed out: the peer has sent nothing for too long");
     }
     return Optional.empty();

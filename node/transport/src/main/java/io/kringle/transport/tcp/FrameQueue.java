@@ -19,6 +19,12 @@ final class FrameQueue {
   /** The size of the length prefix of each frame, in bytes. */
   static final int HEADER = 4;
 
+  /** The header of an empty frame. */
+  static final int PING = 0;
+
+  /** The header of an empty frame that asks for a {@link #PING}; only on a watched path. */
+  static final int PING_REQUEST = Integer.MIN_VALUE;
+
   /** Small enough for the pool's thread-local cache, large enough for a hundred small messages. */
   private static final int CHUNK = 16 * 1024;
 

@@ -177,6 +177,10 @@ final class PeerLink {
       aliases.clear();
     }
     connection.dialledEndpoint().ifPresent(aliases::add);
+    if (before != null) {
+      // The peer may have dialled because the old path is dead.
+      before.path.suspect();
+    }
     if (before == null) {
       setCurrent(connection);
     } else if (before.session() != connection.session()) {

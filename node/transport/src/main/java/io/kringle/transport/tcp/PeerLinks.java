@@ -389,7 +389,11 @@ final class PeerLinks {
   /** Watches the paths that may cross a NAT, and measures their round trips. */
   void watchPaths(Duration timeout) {
     long now = System.nanoTime();
-    connections.all().forEach(connection -> connection.watchPath(timeout, now));
+    connections.all().forEach(connection -> connection.watchPath(timeout));
+    if (!context.self().endpoint().isDialable()
+        && current().stream().anyMatch(open -> open.path.raisesSuspicion())) {
+      current().forEach(open -> open.path.suspect());
+    }
     for (Connection open : current()) {
       if (open.path.beginProbe(open.activity.lastUse(), now)) {
         sendOwn(open.peer(), new LivenessProbe());

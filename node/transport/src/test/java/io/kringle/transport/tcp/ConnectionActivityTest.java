@@ -22,7 +22,7 @@ final class ConnectionActivityTest {
     for (int second = 0; atOnce + second * bytesPerSecond < FRAME_BYTES; second++) {
       now += SECOND;
       activity.readComplete(atOnce + second * bytesPerSecond, now);
-      if (activity.failure(channel, TcpConfig.Timeouts.DEFAULT, now).isPresent()) {
+      if (activity.failure(channel, TcpConfig.Timeouts.DEFAULT, false, now).isPresent()) {
         return OptionalInt.of(second);
       }
     }

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 /**
  * Runs whole node stacks on modelled sockets and NATs, in virtual time. A SYN passes or is dropped
  * by the NATs' rules and is repeated every second; a handshake takes three round trips; a silent
- * loss is noticed after {@code kringle.nat.path-timeout}.
+ * loss is noticed after {@code kringle.nat.path-timeout}, as on a connection that is in use.
  */
 final class ModelInternet {
   static final Codec CODEC = new KryoCodec(Schemas.all());
