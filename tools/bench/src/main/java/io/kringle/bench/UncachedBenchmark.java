@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -37,6 +38,7 @@ final class UncachedBenchmark {
   private final SlowDisk disk;
   private final Kringle client;
   private final List<Probe> probes = new ArrayList<>();
+  private final AtomicInteger repeatedInserts = new AtomicInteger();
   private int records;
 
   /** An operation on the name with a given number. */
@@ -69,7 +71,7 @@ final class UncachedBenchmark {
       try (Kringle client = ring.startClient();
           Kringle prober = ring.startClient()) {
         UncachedBenchmark benchmark = new UncachedBenchmark(options, disk, client);
-        benchmark.insert();
+        benchmark.insertAll();
         benchmark.prepareProbes(prober);
         boolean holds = benchmark.compare("get", benchmark::get);
         return benchmark.compare("overwrite", benchmark::overwrite) && holds;
@@ -80,7 +82,7 @@ final class UncachedBenchmark {
   }
 
   /** Inserts the records, or as many as the time allows. */
-  private void insert() throws IOException, InterruptedException {
+  private void insertAll() throws IOException, InterruptedException {
     int wanted = options.number("records");
     long before = WrittenBytes.total();
     long begin = System.nanoTime();
@@ -88,14 +90,26 @@ final class UncachedBenchmark {
         && System.nanoTime() - begin < options.seconds("insert-seconds").toNanos()) {
       int first = records;
       records = Math.min(wanted, first + INSERT_SLICE);
-      Load.preload(records - first, number -> put(DiskBenchmark.key(first + number)));
+      Load.preload(records - first, number -> insert(DiskBenchmark.key(first + number)));
     }
     new ResultLine()
         .add(
             "what=insert records=%d rate=%.0f",
             records, records * 1e9 / (System.nanoTime() - begin))
+        .add("repeated=%d", repeatedInserts.get())
         .printWithLoad();
     DiskBenchmark.printAmplification("insert", WrittenBytes.total() - before, records, VALUE_BYTES);
+  }
+
+  /** Tries twice, so that one timeout does not end a run of several minutes. */
+  private CompletionStage<?> insert(String key) {
+    return put(key)
+        .thenRun(() -> {})
+        .exceptionallyCompose(
+            failure -> {
+              repeatedInserts.incrementAndGet();
+              return put(key).thenRun(() -> {});
+            });
   }
 
   private void prepareProbes(Kringle prober) {
