@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  *
  * <p>A parameter named {@code blob} is an id or a name. The operation fails with {@code NOT_FOUND}
  * if the ring has no such blob. A name has 1 to 255 characters, and must not have the form of an
- * id. A ring has at most 10 000 blobs, each with at most 32 names. All methods are thread-safe. In
- * a simulated ring, they fail with {@code REFUSED}.
+ * id. A blob has at most 32 names. All methods are thread-safe. In a simulated ring, they fail with
+ * {@code REFUSED}.
  */
 public interface KringleBlobs {
   /** The maximum length of a blob in bytes: 64 GiB. */

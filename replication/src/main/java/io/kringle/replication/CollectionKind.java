@@ -29,7 +29,7 @@ public record CollectionKind(int number) {
   /** The names of topics and their consumers. */
   public static final CollectionKind TOPIC_INDEX = new CollectionKind(20);
 
-  /** The catalog of blobs. */
+  /** The shards of the catalog of blobs. */
   public static final CollectionKind BLOBS = new CollectionKind(30);
 
   /** The shards of all caches. */

@@ -66,7 +66,7 @@ final class BackupRun {
       }
       verifier.page(page.content());
       file.write(BackupFormat.PAGE, page.content());
-      if (blobs.isPresent() && !blobs.get().writeMissing(verifier.blobs(), file, progress)) {
+      if (blobs.isPresent() && !blobs.get().writeMissing(verifier, file, progress)) {
         // The snapshot describes a blob that is gone, and a newer snapshot will not.
         cursor = sectionStart;
         continue;

@@ -7,6 +7,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TextTable;
+import io.kringle.node.BackupVerifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -63,12 +64,14 @@ final class BlobBackup {
   }
 
   /** Appends those of the blobs that the file lacks, and returns false if one has been deleted. */
-  boolean writeMissing(Set<String> ids, BackupFormat.FrameWriter file, LongConsumer progress)
+  boolean writeMissing(BackupVerifier rows, BackupFormat.FrameWriter file, LongConsumer progress)
       throws IOException {
-    for (String id : ids) {
+    for (String id : rows.blobs()) {
       if (!written.contains(id)) {
         Optional<BlobInfo> blob = find(id);
         if (blob.isEmpty() || !write(blob.get(), file, progress)) {
+          // A name may have outlived a lost description. The ring notes that when it is looked up.
+          rows.currentNameOfBlob(id).ifPresent(this::find);
           return false;
         }
       }
@@ -76,9 +79,9 @@ final class BlobBackup {
     return true;
   }
 
-  private Optional<BlobInfo> find(String id) {
+  private Optional<BlobInfo> find(String blob) {
     try {
-      return Optional.of(ring.status(id).blob());
+      return Optional.of(ring.status(blob).blob());
     } catch (CommandFailure failure) {
       if (failure.exit() == Exit.NOT_FOUND) {
         return Optional.empty();
@@ -135,12 +138,14 @@ final class BlobBackup {
     return true;
   }
 
-  /** Stores a blob if the restored ring lists it without content, so that it can be repeated. */
-  void restore(BlobFrames.Header blob, InputStream content) {
+  /**
+   * Stores a blob if the restored ring lists it without content, so that it can be repeated.
+   *
+   * @param onlyName a name of the blob, if the backup has that but no description
+   */
+  void restore(BlobFrames.Header blob, InputStream content, Optional<String> onlyName) {
     try {
-      BlobJson.Status status = ring.status(blob.id());
-      if (status.nodes().stream()
-          .noneMatch(copy -> copy.durable() && copy.pieces() == status.blob().pieces())) {
+      if ((onlyName.isPresent() && find(blob.id()).isEmpty()) || lacksContent(blob.id())) {
         String id =
             ring.put(
                     content,
@@ -153,6 +158,8 @@ final class BlobBackup {
           throw CommandFailure.failed("its content in the file has another id, " + id);
         }
         copied++;
+        // The lookup connects the name with its blob again.
+        onlyName.ifPresent(this::find);
       }
     } catch (CommandFailure failure) {
       if (failure.exit() != Exit.NOT_FOUND) {
@@ -162,6 +169,12 @@ final class BlobBackup {
                 .formatted(blob.id(), failure.getMessage()));
       }
     }
+  }
+
+  private boolean lacksContent(String id) {
+    BlobJson.Status status = ring.status(id);
+    return status.nodes().stream()
+        .noneMatch(copy -> copy.durable() && copy.pieces() == status.blob().pieces());
   }
 
   /** Prints a note about the content of all blobs to standard error, if the ring has any. */

@@ -100,7 +100,10 @@ public final class RestoreCommand implements Callable<Integer> {
       } else {
         boolean wrotePages = run.restore(in);
         try (InputStream again = ProgressInputStream.open(file)) {
-          run.restoreBlobs(again, blobs::restore);
+          run.restoreBlobs(
+              again,
+              (blob, content) ->
+                  blobs.restore(blob, content, backup.nameOfUndescribedBlob(blob.id())));
         }
         progress.finish();
         report(summary, wrotePages, blobs);

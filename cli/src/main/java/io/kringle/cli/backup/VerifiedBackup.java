@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -182,6 +183,11 @@ final class VerifiedBackup {
     } catch (IllegalArgumentException outOfRange) {
       throw CommandFailure.failed(String.valueOf(outOfRange.getMessage()));
     }
+  }
+
+  /** Returns a name of a blob that the backup names but does not describe. */
+  Optional<String> nameOfUndescribedBlob(String id) {
+    return verifier.nameOfUndescribedBlob(id);
   }
 
   BackupSummary summary() {

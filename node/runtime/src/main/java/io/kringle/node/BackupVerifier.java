@@ -20,10 +20,14 @@ import io.kringle.ring.MalformedMessageException;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks that a backup is valid and complete, without a running node and in bounded memory. Each
@@ -43,7 +47,7 @@ public final class BackupVerifier {
 
   private Optional<Section> section = Optional.empty();
   private Counts counts = new Counts(0, 0, 0);
-  private final Set<String> blobs = new LinkedHashSet<>();
+  private final Blobs blobs = new Blobs();
   private long version;
   private int recoveries;
 
@@ -56,9 +60,31 @@ public final class BackupVerifier {
    */
   public record Counts(long records, long messages, long items) {}
 
+  /** The blobs that some rows refer to. */
+  private static final class Blobs {
+    final Set<String> described = new LinkedHashSet<>();
+
+    /** One name of each blob that has any, by id. */
+    final Map<String, String> names = new LinkedHashMap<>();
+
+    void add(BlobReference reference) {
+      reference
+          .referencedBlob()
+          .ifPresent(
+              id ->
+                  reference
+                      .blobName()
+                      .ifPresentOrElse(name -> names.put(id, name), () -> described.add(id)));
+    }
+
+    Stream<String> ids() {
+      return Stream.concat(described.stream(), names.keySet().stream());
+    }
+  }
+
   private static final class Section {
     final Arc range;
-    final Set<String> blobs = new LinkedHashSet<>();
+    final Blobs blobs = new Blobs();
     Id lastId;
     String lastKey = "";
 
@@ -159,21 +185,33 @@ public final class BackupVerifier {
     in.lastKey = row.key();
   }
 
-  private Optional<String> blobOf(Stored.CollectionItem item) {
+  private Optional<BlobReference> blobOf(Stored.CollectionItem item) {
     try {
       return codec.decode(item.value().array()) instanceof BlobReference reference
-          ? reference.referencedBlob()
+          ? Optional.of(reference)
           : Optional.empty();
     } catch (MalformedMessageException ignoredByAllFeatures) {
       return Optional.empty();
     }
   }
 
-  /** Returns the ids of the blobs that the finished sections and the current one describe. */
+  /** Returns the ids of the blobs that the finished sections and the current one refer to. */
   public Set<String> blobs() {
-    Set<String> all = new LinkedHashSet<>(blobs);
-    section.ifPresent(current -> all.addAll(current.blobs));
-    return all;
+    return Stream.concat(blobs.ids(), section.stream().flatMap(current -> current.blobs.ids()))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /**
+   * Returns a name of a blob that the finished sections name but do not describe. That happens if
+   * the blob was stored between the snapshots of two sections.
+   */
+  public Optional<String> nameOfUndescribedBlob(String id) {
+    return Optional.ofNullable(blobs.names.get(id)).filter(name -> !blobs.described.contains(id));
+  }
+
+  /** Returns a name of a blob in the current section. */
+  public Optional<String> currentNameOfBlob(String id) {
+    return section.map(current -> current.blobs.names.get(id));
   }
 
   private static boolean isAfter(String key, String other) {
@@ -188,7 +226,8 @@ public final class BackupVerifier {
   public void finishSection() {
     Section done = current();
     requireCompleteLedger(done);
-    blobs.addAll(done.blobs);
+    blobs.described.addAll(done.blobs.described);
+    blobs.names.putAll(done.blobs.names);
     covered = Optional.of(new Arc(covered.orElse(done.range).from(), done.range.to()));
     counts =
         new Counts(

@@ -25,7 +25,7 @@ public record BlobsConfig(
   /** The maximum number of peers with which a node exchanges one blob. */
   public static final int MAX_PEERS = 36;
 
-  /** The interval at which a node reports its copies to the catalog. */
+  /** The interval at which a node confirms its copies to the catalog. */
   public static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   /** Validates the settings. */

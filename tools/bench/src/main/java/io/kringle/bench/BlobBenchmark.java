@@ -5,12 +5,14 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
+import io.kringle.KringleFuture;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
 import io.kringle.blobs.messages.Manifest;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,7 +23,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,17 +36,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
-/** Measures the distribution of a blob beside libtorrent, and a large blob's effect on puts. */
+/**
+ * Measures the distribution of a blob beside libtorrent, a large blob's effect on puts, and a put
+ * among many blobs.
+ */
 final class BlobBenchmark {
   private static final String DEFAULTS =
       "--what limited,unlimited,large --mb 256 --receivers 6 --mb-per-second 20 --rounds 3"
           + " --large-mb 2000 --puts-per-second 500 --quiet-seconds 15 --durability fsync"
-          + " --security open --python /usr/bin/python3";
+          + " --security open --python /usr/bin/python3 --blobs 100000 --samples 200";
   private static final int MB = 1_000_000;
   private static final int KEYS = 10_000;
   private static final double MAX_TIME_RATIO = 1.3;
   private static final double MAX_P99_RATIO = 3;
+
+  private static final double MAX_PUT_RATIO = 2;
+  private static final int CONCURRENT_PUTS = 32;
 
   private final BenchOptions options;
   private final SplittableRandom random = new SplittableRandom(1);
@@ -64,6 +75,7 @@ final class BlobBenchmark {
             case "limited" -> benchmark.distribute(rate);
             case "unlimited" -> benchmark.distribute(0);
             case "large" -> benchmark.large(rate);
+            case "many" -> benchmark.many();
             default -> throw new IllegalArgumentException("unknown measurement: " + what);
           };
     }
@@ -206,6 +218,50 @@ final class BlobBenchmark {
             .add("seconds=%.2f mb-per-second=%.0f", seconds, received / seconds)
             .add("mb-per-core-second=%.0f", received / Rounds.median(rounds, Round::cpuSeconds));
     return rate == 0 ? line : line.add("limit=%d time-ratio=%.2f", rate, timeRatio(rounds, rate));
+  }
+
+  /** Compares the put of a tiny blob in an empty ring with one among many blobs. */
+  private boolean many() throws IOException, InterruptedException {
+    try (BenchRing ring = ring(BenchRing.COPIES, 0)) {
+      ring.awaitReplicated();
+      KringleBlobs blobs = ring.node().blobs();
+      // The first rounds warm up the JIT compiler.
+      IntStream.range(0, 4).forEach(round -> medianPutMillis(blobs));
+      double empty = medianPutMillis(blobs);
+      long begin = System.nanoTime();
+      Deque<KringleFuture<BlobInfo>> running = new ArrayDeque<>();
+      for (int count = options.number("blobs"); count > 0; count--) {
+        running.add(putTiny(blobs));
+        if (running.size() == CONCURRENT_PUTS) {
+          running.remove().await();
+        }
+      }
+      running.forEach(KringleFuture::await);
+      double fillSeconds = (System.nanoTime() - begin) / 1e9;
+      double full = medianPutMillis(blobs);
+      return new ResultLine()
+          .add("blobs=%d fill-seconds=%.0f", options.number("blobs"), fillSeconds)
+          .add("empty-put-ms=%.1f full-put-ms=%.1f put-ratio=%.2f", empty, full, full / empty)
+          .printVerdict(full / empty <= MAX_PUT_RATIO);
+    }
+  }
+
+  private KringleFuture<BlobInfo> putTiny(KringleBlobs blobs) {
+    byte[] content = new byte[16];
+    random.nextBytes(content);
+    return blobs.put(new ByteArrayInputStream(content), BlobOptions.DEFAULT);
+  }
+
+  /** Deletes each blob after its put, so that the number of blobs stays the same. */
+  private double medianPutMillis(KringleBlobs blobs) {
+    List<Double> millis = new ArrayList<>();
+    for (int sample = options.number("samples"); sample > 0; sample--) {
+      long begin = System.nanoTime();
+      String id = putTiny(blobs).await().id();
+      millis.add((System.nanoTime() - begin) / 1e6);
+      blobs.delete(id).await();
+    }
+    return Rounds.median(millis, each -> each);
   }
 
   private boolean large(int rate) throws IOException, InterruptedException {

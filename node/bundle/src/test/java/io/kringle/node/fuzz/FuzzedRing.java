@@ -7,6 +7,7 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
 import io.kringle.replication.CollectionKind;
@@ -157,13 +158,21 @@ final class FuzzedRing {
     Manifest blob = Manifest.of(1, new byte[Manifest.HASH_BYTES]);
     Peer self = hostile.get(0);
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
-    Optional<Id> catalog = Optional.of(CollectionKind.BLOBS.collection("blobs"));
-    BlobMessage.Put put =
-        new BlobMessage.Put(self, blob.id(), 1, Optional.of("blob"), Optional.empty());
+    Optional<Id> catalog = Optional.of(Shards.collection(Shards.of(blob.id())));
+    BlobMessage.Put put = new BlobMessage.Put(self, blob.id(), 1, Optional.of("blob"));
     corpus.learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
     corpus.learn(new BlobMessage.AwaitCopies(put), catalog);
     corpus.learn(new BlobMessage.Publish(put), catalog);
-    corpus.learn(new BlobMessage.Report(self, BlobMessage.Intent.STAY, List.of(copy)), catalog);
+    BlobMessage.Intent stay = BlobMessage.Intent.STAY;
+    BlobMessage.Stamp stamp = new BlobMessage.Stamp(1, 1, 0);
+    corpus.learn(
+        new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
+    corpus.learn(new BlobMessage.Heartbeat(self, 1, stay), catalog);
+    var move = new BlobMessage.MoveName("blob", false, Optional.empty(), Optional.of(blob.id()));
+    corpus.learn(move, Optional.of(Shards.collection(Shards.of("blob"))));
+    corpus.learn(
+        new BlobMessage.NameBlob(self, 1, blob.id(), "blob", false, Optional.empty()), catalog);
+    corpus.learn(new BlobMessage.RefreshName(blob.id(), "blob"), catalog);
     corpus.learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);
     corpus.learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
     corpus.learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());

@@ -23,6 +23,7 @@ import io.kringle.StoreChange;
 import io.kringle.WriteCondition;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
@@ -43,7 +44,6 @@ import io.kringle.pubsub.protocol.durable.DurableEntry;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.MessageChunks;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
@@ -356,20 +356,26 @@ class LyingClientTest {
   @Test
   void theIdOfABlobGrantsNothing() {
     BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
-    Id catalog = CollectionKind.BLOBS.collection("blobs");
+    Id catalog = Shards.collection(Shards.of(id));
     Liar liar = ring.liar(grant(ADMIN, OWN));
-    BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, Optional.of(OWN), Optional.empty());
+    BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, Optional.of(OWN));
+    var move = new BlobMessage.MoveName(OWN, false, Optional.empty(), Optional.of(id));
 
     assertFails(Failure.Kind.NOT_FOUND, liar.ask(catalog, new BlobMessage.Publish(put)));
     assertDenied(
         liar.ask(
-            catalog, new BlobMessage.MoveName(liar.self, OWN, Optional.empty(), Optional.of(id))));
+            catalog, new BlobMessage.NameBlob(liar.self, 1, id, OWN, false, Optional.empty())));
+    assertFails(Failure.Kind.REFUSED, liar.ask(Shards.collection(Shards.of(OWN)), move));
     assertDenied(liar.ask(new BlobMessage.Download(1, id)));
     assertDenied(liar.ask(new BlobMessage.Inspect(id)));
     Result<Message> lookup =
         liar.ask(catalog, new BlobMessage.Lookup(liar.self, id.hex(), true, true));
     assertDenied(lookup);
-    assertThat(liar.ask(catalog, new BlobMessage.Lookup(liar.self, "0".repeat(64), true, true)))
+    assertThat(
+            liar.ask(
+                catalog,
+                new BlobMessage.Lookup(
+                    liar.self, id.hex().substring(0, 4) + "0".repeat(60), true, true)))
         .isEqualTo(lookup);
 
     ring.get(member.blobs().compareAndSetName(OWN, Optional.empty(), Optional.of(id.hex())));

@@ -222,11 +222,12 @@ final class Operations {
                 blob.names().get(0) + "2", Optional.empty(), Optional.of(blob.id())),
         WRITE);
     add("blobs.list", Scope.RING, at -> at.client().blobs().list("", 1), READ);
-    add("blobs.delete", Scope.RING, at -> at.client().blobs().delete(at.name()), WRITE);
+    blob("delete", Scope.RING, (blobs, blob) -> blobs.delete(blob.names().get(0)), WRITE);
   }
 
   private void ring() {
     add("members.list", Scope.RING, at -> at.client().members().list(), MONITOR);
+    add("members.page", Scope.RING, at -> at.client().members().page(Optional.empty(), 1), MONITOR);
     add("members.clients", Scope.RING, at -> at.client().members().clients(), MONITOR);
     add("locate", Scope.ANY, at -> at.client().locate(at.name()), Role.values());
     add(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -62,7 +63,7 @@ class PermissionMatrixTest {
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
       Hop Suspected Call PunchOffer PunchAnswer Adopt Refresh AskClient
-      ProbeResponse Accepted Declined AddAll Subscribe
+      ProbeResponse Accepted Declined AddAll Subscribe Heartbeat
       """;
 
   private static final ApiCoverage COVERAGE = new ApiCoverage();
@@ -211,12 +212,15 @@ class PermissionMatrixTest {
     }
   }
 
-  /** The names of a queue are in all of its partitions, and leases and caches span all shards. */
+  /** The names of a queue are in all of its partitions, and some requests suit every shard. */
   private static boolean isSibling(Sent request, Id other) {
     Message message = request.message();
     if (message instanceof TaskMessage.OfQueue task) {
       return other.equals(Partitions.collection(task.queue(), 0))
           || other.equals(Partitions.collection(task.queue(), 1));
+    }
+    if (message instanceof BlobMessage.Report || message instanceof BlobMessage.Heartbeat) {
+      return CollectionKind.of(other).equals(CollectionKind.BLOBS);
     }
     if (message instanceof CacheMessage.Clear || message instanceof CacheMessage.Describe) {
       return CollectionKind.of(other).equals(CollectionKind.CACHES);

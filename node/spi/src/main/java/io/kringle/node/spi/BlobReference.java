@@ -9,4 +9,9 @@ import java.util.Optional;
 public interface BlobReference {
   /** Returns the id of the blob; empty if applications cannot see the blob yet. */
   Optional<String> referencedBlob();
+
+  /** Returns the name that the item gives to the blob; empty if the item describes the blob. */
+  default Optional<String> blobName() {
+    return Optional.empty();
+  }
 }

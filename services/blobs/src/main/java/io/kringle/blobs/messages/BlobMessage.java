@@ -27,9 +27,9 @@ public sealed interface BlobMessage extends Message {
   /**
    * Describes a put, which is a {@link BeginPut}, some {@link AwaitCopies}, and a {@link Publish}.
    *
-   * @param expected the id that the name must hold; if empty, the name always moves
+   * @param name the name that a {@link NameBlob} will then give to the blob
    */
-  record Put(Peer origin, BlobId id, int copies, Optional<String> name, Optional<BlobId> expected) {
+  record Put(Peer origin, BlobId id, int copies, Optional<String> name) {
     public Put {
       Ranges.within("copies", copies, 1, BlobOptions.MAX_COPIES);
       name.ifPresent(CatalogItem::checkName);
@@ -51,7 +51,7 @@ public sealed interface BlobMessage extends Message {
   /** Keeps a put alive, and asks whether it has its durable copies. */
   record AwaitCopies(Put put) implements BlobMessage, LeaderRequest<Outcome> {}
 
-  /** Makes the blob visible and moves its name, if the put has its durable copies. */
+  /** Makes the blob visible, if the put has its durable copies. */
   record Publish(Put put) implements BlobMessage, LeaderRequest<Publication> {}
 
   /** The response to {@link Publish}. */
@@ -61,7 +61,7 @@ public sealed interface BlobMessage extends Message {
   record Pending() implements BlobMessage, Publication {}
 
   /**
-   * Asks the catalog for the blob with an id or name.
+   * Asks the shard of an id or name for its blob.
    *
    * @param includesUnpublished whether to find a blob whose first put is still running
    */
@@ -80,6 +80,17 @@ public sealed interface BlobMessage extends Message {
       sources = Ranges.atMost("sources", MAX_PEERS, sources);
     }
 
+    public Found withEntry(CatalogItem.Entry changed) {
+      return new Found(changed, copies, manifest, sources);
+    }
+
+    /** Adds a name that holds the blob, which its entry may not list yet. */
+    public Found withName(String name) {
+      return entry.names().size() < CatalogItem.MAX_LISTED_NAMES
+          ? withEntry(entry.withName(name, true))
+          : this;
+    }
+
     public BlobInfo toInfo() {
       return new BlobInfo(
           entry.id().hex(),
@@ -92,43 +103,143 @@ public sealed interface BlobMessage extends Message {
     }
   }
 
-  /** Asks for the blobs whose ids follow {@code after}. */
-  record ListBlobs(Optional<BlobId> after, int limit)
+  /**
+   * Asks for the blobs whose ids follow {@code after}, in the addressed shard and the next ones of
+   * its arc, up to {@code lastShard}.
+   */
+  record ListBlobs(Optional<BlobId> after, int limit, int lastShard)
       implements BlobMessage, LeaderRequest<Listing> {
     public ListBlobs {
-      Ranges.within("the page size", limit, 1, KringleBlobs.MAX_PAGE_SIZE);
+      Ranges.within("the page size", limit, 0, KringleBlobs.MAX_PAGE_SIZE);
+      Shards.check(lastShard);
     }
   }
 
-  /** A page of blobs, without their holders and sources. */
-  record Listing(List<Found> entries, boolean hasMore) implements BlobMessage {
+  /**
+   * A page of blobs, without their holders and sources.
+   *
+   * @param hasMore whether the shards up to {@code lastShard} have further blobs
+   */
+  record Listing(List<Found> entries, boolean hasMore, int lastShard) implements BlobMessage {
     public Listing {
       entries = Ranges.atMost("entries", KringleBlobs.MAX_PAGE_SIZE, entries);
+      Shards.check(lastShard);
     }
   }
 
-  /** Moves a name by compare-and-set. An empty id stands for a name that does not exist. */
-  record MoveName(Peer origin, String name, Optional<BlobId> expected, Optional<BlobId> target)
-      implements BlobMessage, LeaderRequest<Outcome> {
+  /**
+   * Moves a name, in the shard of the name. An empty id stands for a name that does not exist.
+   *
+   * @param isConditional whether the name must hold {@code expected}
+   */
+  record MoveName(
+      String name, boolean isConditional, Optional<BlobId> expected, Optional<BlobId> target)
+      implements BlobMessage, LeaderRequest<NameState> {
     public MoveName {
       CatalogItem.checkName(name);
     }
   }
 
-  /** Deletes the blob with an id or name. */
-  record Delete(String blob) implements BlobMessage, LeaderRequest<Outcome> {}
+  /**
+   * Asks the shard of a blob to check the blob, and to send the {@link MoveName} that names it.
+   *
+   * @param requestId identifies the move in all its copies, so that it takes effect once
+   */
+  record NameBlob(
+      Peer origin,
+      long requestId,
+      BlobId id,
+      String name,
+      boolean isConditional,
+      Optional<BlobId> expected)
+      implements BlobMessage, LeaderRequest<NameState> {
+    public NameBlob {
+      CatalogItem.checkName(name);
+    }
+
+    public MoveName move() {
+      return new MoveName(name, isConditional, expected, Optional.of(id));
+    }
+  }
+
+  /** Asks the shard of a name which id the name holds. */
+  record ReadName(String name) implements BlobMessage, LeaderRequest<NameState> {
+    public ReadName {
+      CatalogItem.checkName(name);
+    }
+  }
+
+  /** Responds whether a name has moved, and which id it held before the request. */
+  record NameState(boolean isMoved, Optional<BlobId> id) implements BlobMessage {}
+
+  /**
+   * Makes the shard of a blob read a name, and correct the blob's entry. The outcome is false for a
+   * deleted blob.
+   */
+  record RefreshName(BlobId id, String name) implements BlobMessage, LeaderRequest<Outcome> {
+    public RefreshName {
+      CatalogItem.checkName(name);
+    }
+  }
+
+  /** Deletes a blob. It is {@code REFUSED} while the blob has names. */
+  record Delete(BlobId id) implements BlobMessage, LeaderRequest<Outcome> {}
 
   /** Responds whether a request took effect. */
   record Outcome(boolean isApplied) implements BlobMessage {}
 
-  /** Asks a node to send a {@link Report} now. */
-  record ReportNow() implements BlobMessage {}
+  /** Asks a node to send a {@link Report} to a shard now. */
+  record ReportNow(int shard) implements BlobMessage {
+    public ReportNow {
+      Shards.check(shard);
+    }
+  }
 
-  /** Tells the catalog about all copies and assignments of a node. */
-  record Report(Peer node, Intent intent, List<Copy> copies)
+  /**
+   * Tells a shard how a node's copies and assignments have changed since its previous report.
+   *
+   * @param isFull whether the report lists all of them instead
+   */
+  record Report(
+      Peer node,
+      Intent intent,
+      Stamp stamp,
+      boolean isFull,
+      List<Copy> copies,
+      List<BlobId> removed)
       implements BlobMessage, LeaderRequest<Instructions> {
     public Report {
       copies = Ranges.atMost("copies", MAX_REPORTED, copies);
+      removed = Ranges.atMost("removed", MAX_REPORTED - copies.size(), removed);
+    }
+  }
+
+  /**
+   * Orders the reports of a node to a shard.
+   *
+   * @param session identifies one run of the node
+   * @param sequence counts the reports
+   * @param leaderToken that of the latest response, which proves that the report is no delayed copy
+   *     of one to an earlier leader
+   */
+  record Stamp(long session, long sequence, long leaderToken) {}
+
+  /** Renews a node's reports to the addressed shard, and to the next ones of its arc. */
+  record Heartbeat(Peer node, long session, Intent intent)
+      implements BlobMessage, LeaderRequest<HeartbeatAck> {}
+
+  /**
+   * Responds for the shards from the addressed one to {@code lastShard}, with little-endian bit
+   * fields that start at the addressed shard.
+   *
+   * @param known the shards that have a report of this session
+   * @param waiting the shards that wait for a report
+   */
+  record HeartbeatAck(int lastShard, Bytes known, Bytes waiting) implements BlobMessage {
+    public HeartbeatAck {
+      Shards.check(lastShard);
+      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, known.size());
+      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, waiting.size());
     }
   }
 
@@ -168,9 +279,16 @@ public sealed interface BlobMessage extends Message {
   /**
    * Responds to a report with what the node must change.
    *
-   * @param notices none for a copy of a visible blob that stays as it is
+   * @param isAccepted false if the shard lacks the previous report, and needs a full one
+   * @param notices on all copies, changed or not, except those of visible blobs that stay as they
+   *     are
    */
-  record Instructions(List<Assignment> assigned, List<Notice> notices, Reliance reliance)
+  record Instructions(
+      boolean isAccepted,
+      long leaderToken,
+      List<Assignment> assigned,
+      List<Notice> notices,
+      Reliance reliance)
       implements BlobMessage {
     public Instructions {
       assigned = Ranges.atMost("assigned", MAX_ASSIGNMENTS, assigned);

@@ -38,6 +38,14 @@ public final class BlobWireNumbers {
         .add(827, BlobMessage.Notice.class)
         .add(828, BlobMessage.Reliance.class)
         .addCarried(829, CatalogItem.Tombstone.class)
-        .addCarried(830, BlobMessage.Publish.class);
+        .addCarried(830, BlobMessage.Publish.class)
+        .addCarried(831, BlobMessage.Heartbeat.class)
+        .addCarried(832, BlobMessage.HeartbeatAck.class)
+        .addCarried(833, CatalogItem.Name.class)
+        .addCarried(834, BlobMessage.NameBlob.class)
+        .addCarried(835, BlobMessage.ReadName.class)
+        .addCarried(836, BlobMessage.RefreshName.class)
+        .addCarried(837, BlobMessage.NameState.class)
+        .add(838, BlobMessage.Stamp.class);
   }
 }

@@ -14,14 +14,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The data that the blob catalog stores in its replicated collection. */
+/** The data that the blob catalog stores in the collections of its {@link Shards}. */
 public sealed interface CatalogItem extends Message {
 
-  /** The maximum number of blobs, chosen so that a report on all of them fits into one message. */
+  /** The maximum number of blobs in one shard, so that a report on all of them fits a message. */
   int MAX_BLOBS = 10_000;
 
   /** The maximum number of names of one blob. */
   int MAX_NAMES = 32;
+
+  /** Leaves room for the names that an entry lists although they have just moved on. */
+  int MAX_LISTED_NAMES = 2 * MAX_NAMES;
+
+  /** The maximum number of entries that may lag behind one name. */
+  int MAX_STALE_ENTRIES = 64;
 
   /** The maximum number of characters of a name. */
   int MAX_NAME_LENGTH = 255;
@@ -47,6 +53,7 @@ public sealed interface CatalogItem extends Message {
    * The description of a blob, and the nodes that must keep it.
    *
    * @param copies the wanted number of durable copies; zero until the first put has succeeded
+   * @param names an index of the {@link Name}s that hold this blob
    */
   record Entry(
       BlobId id,
@@ -64,7 +71,7 @@ public sealed interface CatalogItem extends Message {
     public Entry {
       Ranges.within("a blob's length", length, 0, KringleBlobs.MAX_LENGTH);
       Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
-      names = Ranges.atMost("names", MAX_NAMES, names);
+      names = Ranges.atMost("names", MAX_LISTED_NAMES, names);
       holders = Ranges.atMost("holders", MAX_HOLDERS, holders);
     }
 
@@ -104,6 +111,52 @@ public sealed interface CatalogItem extends Message {
    *     again
    */
   record Holder(Peer node, long ticket, boolean wasComplete, boolean isSilent) {}
+
+  /**
+   * The id that a name holds. This item decides, and the entries of blobs follow it.
+   *
+   * @param target empty if the name has been removed
+   * @param isDangling whether the catalog lacks the target although it has not been deleted, as
+   *     after the loss of a shard. The name counts as absent until the blob is stored again
+   * @param staleEntries the blobs whose entries may not reflect this item yet
+   * @param version differs after each change
+   */
+  record Name(
+      String name,
+      Optional<BlobId> target,
+      boolean isDangling,
+      List<BlobId> staleEntries,
+      long version)
+      implements CatalogItem, BlobReference {
+    /** The start of the keys of all names. */
+    public static final String PREFIX = "n/";
+
+    public Name {
+      staleEntries = Ranges.atMost("staleEntries", MAX_STALE_ENTRIES + 2, staleEntries);
+    }
+
+    /** Returns the id that applications see. */
+    public Optional<BlobId> current() {
+      return target.filter(id -> !isDangling);
+    }
+
+    /** Returns this name with its target among the stale entries. */
+    public Name withStaleTarget() {
+      List<BlobId> stale =
+          Stream.concat(staleEntries.stream(), target.stream()).distinct().toList();
+      return new Name(name, target, isDangling, stale, version);
+    }
+
+    @Override
+    public Optional<String> referencedBlob() {
+      return current().map(BlobId::hex);
+    }
+
+    @Override
+    public Optional<String> blobName() {
+      return Optional.of(name);
+    }
+  }
 
   /** The encoded manifest of a blob. It is an item of its own, because it never changes. */
   record StoredManifest(Bytes encoded) implements CatalogItem {

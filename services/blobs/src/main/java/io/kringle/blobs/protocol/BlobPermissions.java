@@ -7,7 +7,14 @@ import static io.kringle.ring.Requirement.ring;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Heartbeat;
+import io.kringle.blobs.messages.BlobMessage.MoveName;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.ReadName;
+import io.kringle.blobs.messages.BlobMessage.RefreshName;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -25,7 +32,8 @@ import java.util.Optional;
  * catalog knows the names behind an id, so the handlers check those.
  */
 public final class BlobPermissions {
-  private static final Requirement CATALOG = Requirement.in(CatalogTable.COLLECTION);
+  private static final Requirement ANY_SHARD =
+      Requirement.in(id -> id.equals(Shards.collection(Shards.at(id))));
 
   private final Grant grant;
 
@@ -46,27 +54,53 @@ public final class BlobPermissions {
         .allowFromClients(BlobMessage.Publish.class, publish -> put(publish.put()))
         .allowFromClients(BlobMessage.Lookup.class, BlobPermissions::lookup)
         .allowFromClients(
-            BlobMessage.MoveName.class,
-            move -> CATALOG.and(Requirement.from(move.origin())).and(key(move.name(), WRITE)))
-        .allowFromClients(BlobMessage.ListBlobs.class, list -> CATALOG.and(ring(READ)))
-        .allowFromClients(BlobMessage.Delete.class, delete -> CATALOG.and(ring(WRITE)))
+            NameBlob.class,
+            name ->
+                in(Shards.of(name.id()))
+                    .and(Requirement.from(name.origin()))
+                    .and(key(name.name(), WRITE)))
+        .allowFromClients(MoveName.class, BlobPermissions::removeName)
         .allowFromClients(
-            BlobMessage.Report.class,
-            report -> CATALOG.and(Requirement.from(report.node())).and(someName(READ, WRITE)))
+            RefreshName.class,
+            refresh -> in(Shards.of(refresh.id())).and(key(refresh.name(), WRITE)))
+        .allowFromClients(BlobMessage.ListBlobs.class, list -> ANY_SHARD.and(ring(READ)))
+        .allowFromClients(
+            BlobMessage.Delete.class, delete -> in(Shards.of(delete.id())).and(ring(WRITE)))
+        // A client reads a name only to delete its blob.
+        .allowFromClients(ReadName.class, read -> in(Shards.of(read.name())).and(ring(WRITE)))
+        .allowFromClients(Report.class, report -> reporter(report.node()))
+        .allowFromClients(Heartbeat.class, heartbeat -> reporter(heartbeat.node()))
         .allowFromClients(BlobMessage.Announce.class, announce -> someName(READ, WRITE))
         .allowFromClients(BlobMessage.ListPeers.class, list -> someName(READ))
         .allowFromClients(BlobMessage.Inspect.class, inspect -> someName(READ))
         .allowFromClients(BlobMessage.Download.class, download -> someName(WRITE));
   }
 
+  private static Requirement in(int shard) {
+    return Requirement.in(Shards.collection(shard));
+  }
+
+  private static Requirement reporter(Peer node) {
+    return ANY_SHARD.and(Requirement.from(node)).and(someName(READ, WRITE));
+  }
+
+  /** Only the shard of a blob knows whether a client may give it a name. */
+  private static Requirement removeName(MoveName move) {
+    return in(Shards.of(move.name()))
+        .and(Requirement.rule("to remove a name", sender -> move.target().isEmpty()))
+        .and(key(move.name(), WRITE));
+  }
+
   private static Requirement put(BlobMessage.Put put) {
-    return CATALOG.and(Requirement.from(put.origin())).and(key(put.name().orElse(""), WRITE));
+    return in(Shards.of(put.id()))
+        .and(Requirement.from(put.origin()))
+        .and(key(put.name().orElse(""), WRITE));
   }
 
   /** A writer may look up what a put returns too, as a push must. A manifest is for readers. */
   private static Requirement lookup(BlobMessage.Lookup lookup) {
     Role[] roles = lookup.wantsManifest() ? new Role[] {READ} : new Role[] {READ, WRITE};
-    return CATALOG
+    return in(Shards.of(lookup.blob()))
         .and(Requirement.from(lookup.origin()))
         .and(BlobId.isValid(lookup.blob()) ? someName(roles) : key(lookup.blob(), roles));
   }

@@ -2,7 +2,6 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Notice;
-import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Event;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -13,8 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which of this node's copies are deleted. A copy of a blob about which the catalog knows
- * nothing is <i>unlisted</i>, and is kept: the catalog may have lost its entry, or await a restore.
+ * Decides which of this node's copies in one shard are deleted. A copy of a blob about which the
+ * catalog knows nothing is <i>unlisted</i>, and is kept: the catalog may have lost its entry, or
+ * await a restore.
  */
 final class BlobRetention {
   /** Counted in the uptime of this node, so that neither a restart nor its clock can shorten it. */
@@ -102,17 +102,8 @@ final class BlobRetention {
     return unlistedSince.containsKey(id);
   }
 
-  int unlisted() {
-    return unlistedSince.size();
-  }
-
-  void health(HealthReport report) {
-    if (!unlistedSince.isEmpty()) {
-      report.warning(
-          ("blobs on this node that the catalog does not list: %d, such as %s; they are deleted"
-                  + " after %d days unless pinned. To keep one, restore a backup that lists it, or"
-                  + " put the file blobs/ID.data of the data directory; to free it, delete its id")
-              .formatted(unlisted(), unlistedSince.keySet().iterator().next(), GRACE.toDays()));
-    }
+  /** Returns the ids of the unlisted copies, for reading. */
+  Set<BlobId> unlisted() {
+    return unlistedSince.keySet();
   }
 }

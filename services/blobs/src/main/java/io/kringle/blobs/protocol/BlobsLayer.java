@@ -34,7 +34,7 @@ public final class BlobsLayer implements Layer, RingListener {
     this.node = node;
     nodes = new NodeStates(node);
     server = new CatalogServer(node, nodes, this::prompt);
-    catalog = new CatalogClient(server.client(), () -> node.ring().self());
+    catalog = server.client();
     tracker = new TrackerService(node, catalog);
     remote = new RemoteCopies(node, catalog, tracker);
     tracker.listen();
@@ -42,7 +42,7 @@ public final class BlobsLayer implements Layer, RingListener {
 
   /** Connects the layer to the node's disk. Called once. */
   public void attach(LocalStore store) {
-    reporter = Optional.of(new CopyReporter(node, catalog, store));
+    reporter = Optional.of(new CopyReporter(node, nodes, catalog, store));
     remote.listen(store);
     server.enable();
     node.ring().listen(this);
@@ -77,18 +77,22 @@ public final class BlobsLayer implements Layer, RingListener {
     return done ->
         deletion.start(
             result -> {
-              prompt();
+              reportChanges();
               done.accept(result);
             });
   }
 
-  /** Makes this node compare its copies with the catalog now. */
-  public void prompt() {
-    reporter.ifPresent(CopyReporter::prompt);
+  /** Makes this node report the changes of its copies to the catalog now. */
+  public void reportChanges() {
+    reporter.ifPresent(CopyReporter::reportChanges);
+  }
+
+  private void prompt(int shard) {
+    reporter.ifPresent(each -> each.prompt(shard));
   }
 
   private void report() {
-    reporter.ifPresent(CopyReporter::report);
+    reporter.ifPresent(CopyReporter::tick);
   }
 
   @Override
@@ -99,8 +103,8 @@ public final class BlobsLayer implements Layer, RingListener {
 
   @Override
   public void received(Peer from, Message message) {
-    if (message instanceof BlobMessage.ReportNow) {
-      prompt();
+    if (message instanceof BlobMessage.ReportNow now) {
+      prompt(now.shard());
     }
   }
 
@@ -160,7 +164,7 @@ public final class BlobsLayer implements Layer, RingListener {
     server.metrics(metrics);
     metrics
         .gauge("blobs.assigned", reporter.map(CopyReporter::assignments).orElse(0))
-        .gauge("blobs.unlisted", reporter.map(CopyReporter::unlisted).orElse(0))
+        .gauge("blobs.unlisted", reporter.map(each -> each.unlisted().size()).orElse(0))
         .gauge("blobs.tracker.entries", tracker.table().size());
   }
 

@@ -2,21 +2,36 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
+import io.kringle.Names;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.BeginPut;
 import io.kringle.blobs.messages.BlobMessage.Found;
+import io.kringle.blobs.messages.BlobMessage.Heartbeat;
+import io.kringle.blobs.messages.BlobMessage.HeartbeatAck;
+import io.kringle.blobs.messages.BlobMessage.Instructions;
+import io.kringle.blobs.messages.BlobMessage.Lookup;
+import io.kringle.blobs.messages.BlobMessage.MoveName;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.NameState;
+import io.kringle.blobs.messages.BlobMessage.Outcome;
 import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.BlobMessage.ReadName;
+import io.kringle.blobs.messages.BlobMessage.RefreshName;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,15 +46,24 @@ public final class CatalogClient {
   /** Outlasts the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+  /** For the requests of a leader, which must respond before its own request expires. */
+  static final Duration LEADER_TIMEOUT = OpenRequest.MAX_WAIT.minusMillis(200);
+
+  /** For a heartbeat or a refresh, which is repeated anyway. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
+
+  private static final int MAX_DELETE_ATTEMPTS = 8;
   private static final int MAX_REMEMBERED_BLOBS = 1_024;
 
   private final ServiceClient client;
   private final Supplier<Peer> self;
+  private final World world;
 
   /** The sources that the catalog named in the latest lookups. */
   private final BoundedMap<BlobId, List<Peer>> sources = new BoundedMap<>(MAX_REMEMBERED_BLOBS);
 
-  CatalogClient(ServiceClient client, Supplier<Peer> self) {
+  CatalogClient(ServiceClient client, Supplier<Peer> self, World world) {
+    this.world = world;
     this.client = client;
     this.self = self;
   }
@@ -52,35 +76,79 @@ public final class CatalogClient {
       Optional<String> name,
       Optional<BlobId> expected,
       Consumer<Result<BlobInfo>> done) {
-    Put put = new Put(self.get(), manifest.id(), copies, name, expected);
-    begin(new BeginPut(put, Bytes.of(manifest.encode()), created.toEpochMilli()), done);
+    Put put = new Put(self.get(), manifest.id(), copies, name);
+    store(new BeginPut(put, Bytes.of(manifest.encode()), created.toEpochMilli()), expected, done);
   }
 
-  private void begin(BeginPut first, Consumer<Result<BlobInfo>> done) {
-    Consumer<Result<BlobInfo>> ended =
-        result -> {
-          if (result instanceof Result.Failed<?> failed
-              && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
-            // The blob was deleted meanwhile, or a new leader needs to see the manifest.
-            begin(first, done);
-          } else {
-            done.accept(result);
-          }
-        };
-    request(first)
-        .start(begun -> begun.proceed(done, pending -> awaitCopies(first.put()).start(ended)));
+  /** The name is checked early too, so that a refused put hardly ever leaves a visible blob. */
+  private void store(BeginPut begin, Optional<BlobId> expected, Consumer<Result<BlobInfo>> done) {
+    Put put = begin.put();
+    checkName(put, expected)
+        .then(checked -> request(put.id(), begin))
+        .then(pending -> awaitCopies(put, expected))
+        .then(found -> name(put, expected, found))
+        .map(Found::toInfo)
+        .start(
+            result -> {
+              if (hasFailed(result, Failure.Kind.NOT_FOUND)) {
+                // The blob was deleted meanwhile, or a new leader needs to see the manifest.
+                store(begin, expected, done);
+              } else {
+                done.accept(result);
+              }
+            });
   }
 
-  private Async<BlobInfo> awaitCopies(Put put) {
-    return request(new BlobMessage.AwaitCopies(put))
-        .then(stored -> stored.isApplied() ? publish(put) : awaitCopies(put));
+  private Async<Boolean> checkName(Put put, Optional<BlobId> expected) {
+    if (expected.isEmpty() || put.name().isEmpty()) {
+      return Async.of(true);
+    }
+    return find(put.name().get())
+        .then(
+            found ->
+                found.map(each -> each.entry().id()).equals(expected)
+                    ? Async.of(true)
+                    : conflict(put.name().get()));
   }
 
-  private Async<BlobInfo> publish(Put put) {
-    return request(new BlobMessage.Publish(put))
+  private static <T> Async<T> conflict(String name) {
+    String reason = "the name " + Names.abbreviate(name) + " does not hold the expected id";
+    return done -> done.accept(Result.failed(Failure.Kind.REFUSED, reason));
+  }
+
+  private Async<Found> awaitCopies(Put put, Optional<BlobId> expected) {
+    return request(put.id(), new BlobMessage.AwaitCopies(put))
+        .then(stored -> stored.isApplied() ? publish(put, expected) : awaitCopies(put, expected));
+  }
+
+  private Async<Found> publish(Put put, Optional<BlobId> expected) {
+    return checkName(put, expected)
+        .then(checked -> request(put.id(), new BlobMessage.Publish(put)))
         .then(
             response ->
-                response instanceof Found found ? Async.of(found.toInfo()) : awaitCopies(put));
+                response instanceof Found found ? Async.of(found) : awaitCopies(put, expected));
+  }
+
+  private Async<Found> name(Put put, Optional<BlobId> expected, Found found) {
+    if (put.name().isEmpty()) {
+      return Async.of(found);
+    }
+    String name = put.name().get();
+    MoveName move = new MoveName(name, expected.isPresent(), expected, Optional.of(put.id()));
+    // A new leader denies the name until a restricted client has shown the manifest again.
+    return replacing(Failure.Kind.PERMISSION_DENIED, Failure.Kind.NOT_FOUND, move(move))
+        .then(isMoved -> isMoved ? Async.of(found.withName(name)) : conflict(name));
+  }
+
+  private Async<Optional<Found>> find(String blob) {
+    return done ->
+        lookup(blob)
+            .start(
+                result ->
+                    done.accept(
+                        hasFailed(result, Failure.Kind.NOT_FOUND)
+                            ? Result.ok(Optional.empty())
+                            : result.map(Optional::of)));
   }
 
   /** Finds a blob by id or name. */
@@ -89,7 +157,7 @@ public final class CatalogClient {
   }
 
   private Async<Found> lookup(BlobMessage.Lookup lookup) {
-    return request(lookup)
+    return query(Shards.of(lookup.blob()), lookup, TIMEOUT)
         .map(
             found -> {
               sources.putNewest(found.entry().id(), found.sources());
@@ -119,26 +187,136 @@ public final class CatalogClient {
     return sources.getOrDefault(id, List.of());
   }
 
-  public Async<BlobPage> list(BlobMessage.ListBlobs query) {
-    return request(query).map(CatalogClient::page);
-  }
-
-  private static BlobPage page(BlobMessage.Listing listing) {
-    List<BlobInfo> blobs = listing.entries().stream().map(Found::toInfo).toList();
-    Optional<String> last = blobs.stream().reduce((one, next) -> next).map(BlobInfo::id);
-    return new BlobPage(blobs, last.filter(id -> listing.hasMore()));
+  /** Lists the blobs whose ids follow {@code after}. */
+  public Async<BlobPage> list(Optional<BlobId> after, int limit) {
+    return new CatalogScan((shard, list) -> query(shard, list, TIMEOUT), after).page(limit);
   }
 
   public Async<Boolean> moveName(String name, Optional<BlobId> expected, Optional<BlobId> target) {
-    return request(new BlobMessage.MoveName(self.get(), name, expected, target))
-        .map(BlobMessage.Outcome::isApplied);
+    return move(new MoveName(name, true, expected, target));
+  }
+
+  /** Also refreshes the name's earlier blob, so that the caller sees the move there at once. */
+  private Async<Boolean> move(MoveName move) {
+    return send(move)
+        .then(
+            state ->
+                state
+                    .id()
+                    .filter(id -> state.isMoved() && !state.id().equals(move.target()))
+                    .map(earlier -> refresh(earlier, move.name()).map(any -> true))
+                    .orElse(Async.of(state.isMoved())));
+  }
+
+  private Async<NameState> send(MoveName move) {
+    if (move.target().isEmpty()) {
+      return request(Shards.of(move.name()), move, TIMEOUT);
+    }
+    NameBlob request =
+        new NameBlob(
+            self.get(),
+            world.random().nextLong(),
+            move.target().get(),
+            move.name(),
+            move.isConditional(),
+            move.expected());
+    return replacing(
+        Failure.Kind.TIMEOUT, Failure.Kind.OUTCOME_UNKNOWN, request(request.id(), request));
+  }
+
+  /** Makes the entry of a blob agree with a name. Never fails: its value is the result. */
+  Async<Result<Outcome>> refresh(BlobId id, String name) {
+    return done ->
+        query(Shards.of(id), new RefreshName(id, name), SHORT_TIMEOUT)
+            .start(result -> done.accept(Result.ok(result)));
+  }
+
+  Async<NameState> readForLeader(String name) {
+    return query(Shards.of(name), new ReadName(name), LEADER_TIMEOUT);
+  }
+
+  Async<Found> lookupForLeader(BlobId id, boolean wantsManifest) {
+    return query(
+        Shards.of(id), new Lookup(self.get(), id.hex(), wantsManifest, false), LEADER_TIMEOUT);
   }
 
   Async<Boolean> delete(String blob) {
-    return request(new BlobMessage.Delete(blob)).map(BlobMessage.Outcome::isApplied);
+    if (BlobId.isValid(blob)) {
+      return delete(new BlobId(blob), MAX_DELETE_ATTEMPTS);
+    }
+    return query(Shards.of(blob), new ReadName(blob), TIMEOUT)
+        .then(name -> name.id().map(id -> delete(id, MAX_DELETE_ATTEMPTS)).orElse(Async.of(false)));
   }
 
-  <R extends Message> Async<R> request(LeaderRequest<R> request) {
-    return done -> client.call(CatalogTable.COLLECTION, request, TIMEOUT, done);
+  /** Removes the names first, so that none is left behind if this node dies in between. */
+  private Async<Boolean> delete(BlobId id, int attempts) {
+    return done ->
+        request(id, new BlobMessage.Delete(id))
+            .start(
+                result -> {
+                  if (hasFailed(result, Failure.Kind.REFUSED) && attempts > 1) {
+                    removeNames(id).then(removed -> delete(id, attempts - 1)).start(done);
+                  } else {
+                    done.accept(result.map(Outcome::isApplied));
+                  }
+                });
+  }
+
+  private Async<List<Outcome>> removeNames(BlobId id) {
+    return find(id.hex())
+        .map(found -> found.map(each -> each.entry().names()).orElse(List.of()))
+        .then(names -> Async.all(names, 1, name -> removeName(id, name)));
+  }
+
+  private Async<Outcome> removeName(BlobId id, String name) {
+    return send(new MoveName(name, true, Optional.of(id), Optional.empty()))
+        .then(state -> refresh(id, name))
+        .then(
+            result ->
+                hasFailed(result, Failure.Kind.NOT_FOUND)
+                    ? Async.of(new Outcome(false))
+                    : done -> done.accept(result));
+  }
+
+  private <R extends Message> Async<R> request(BlobId id, LeaderRequest<R> request) {
+    return request(Shards.of(id), request, TIMEOUT);
+  }
+
+  Async<Instructions> report(int shard, Report report) {
+    return request(shard, report, TIMEOUT);
+  }
+
+  Async<HeartbeatAck> heartbeat(int shard, Heartbeat heartbeat) {
+    return request(shard, heartbeat, SHORT_TIMEOUT);
+  }
+
+  private <R extends Message> Async<R> request(
+      int shard, LeaderRequest<R> request, Duration timeout) {
+    return done -> client.call(Shards.collection(shard), request, timeout, done);
+  }
+
+  /** Sends a request whose effect, if any, does not matter to a caller that sees it fail. */
+  private <R extends Message> Async<R> query(int shard, LeaderRequest<R> query, Duration timeout) {
+    return replacing(
+        Failure.Kind.TIMEOUT,
+        Failure.Kind.UNAVAILABLE,
+        replacing(
+            Failure.Kind.OUTCOME_UNKNOWN,
+            Failure.Kind.UNAVAILABLE,
+            request(shard, query, timeout)));
+  }
+
+  private static <T> Async<T> replacing(Failure.Kind kind, Failure.Kind by, Async<T> operation) {
+    return done ->
+        operation.start(
+            result ->
+                done.accept(
+                    result instanceof Result.Failed<T> failed && failed.failure().kind() == kind
+                        ? Result.failed(by, failed.failure().message())
+                        : result));
+  }
+
+  static boolean hasFailed(Result<?> result, Failure.Kind kind) {
+    return result instanceof Result.Failed<?> failed && failed.failure().kind() == kind;
   }
 }

@@ -4,17 +4,28 @@ import io.kringle.Names;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
+import io.kringle.blobs.messages.BlobMessage.Heartbeat;
+import io.kringle.blobs.messages.BlobMessage.Lookup;
+import io.kringle.blobs.messages.BlobMessage.MoveName;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.NameState;
 import io.kringle.blobs.messages.BlobMessage.Outcome;
 import io.kringle.blobs.messages.BlobMessage.Pending;
 import io.kringle.blobs.messages.BlobMessage.Publication;
 import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.BlobMessage.ReadName;
+import io.kringle.blobs.messages.BlobMessage.RefreshName;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.CatalogItem.Name;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
@@ -23,15 +34,17 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
-/** Serves the requests to the blob catalog during one term of its leader. */
+/** Serves the requests to one shard of the blob catalog during one term of its leader. */
 final class CatalogLeader implements ServiceState {
-  /** Keeps a page within one message, at three bytes per character. */
-  private static final int MAX_PAGE_NAME_CHARS = 200_000;
 
   private static final Pending PENDING = new Pending();
   private static final Outcome YES = new Outcome(true);
@@ -41,6 +54,9 @@ final class CatalogLeader implements ServiceState {
   private final CatalogTable table;
   private final CopySupervisor supervisor;
   private final ReportHandler reports;
+  private final NodeReports nodeReports;
+  private final NameTable names;
+  private final EntryNames entryNames;
   private final Runnable onResigned;
   private final World world;
 
@@ -56,39 +72,81 @@ final class CatalogLeader implements ServiceState {
     }
   }
 
-  /** Loads the catalog; {@code onResigned} runs if it has blobs when the term ends. */
+  /** Loads the shard; {@code onResigned} runs if it has blobs when the term ends. */
   CatalogLeader(
       LayerContext node,
       ServiceContext context,
       NodeStates nodes,
-      Runnable promptSelf,
+      CatalogClient catalog,
+      IntConsumer promptSelf,
       Runnable onResigned) {
     this.context = context;
     this.onResigned = onResigned;
     world = node.world();
     table = new CatalogTable(context.items());
-    supervisor = new CopySupervisor(node, context, table, nodes, promptSelf);
-    reports = new ReportHandler(table, supervisor, nodes);
+    nodeReports = new NodeReports(world, nodes);
+    supervisor = new CopySupervisor(node, context, table, nodes, nodeReports, promptSelf);
+    reports = new ReportHandler(table, supervisor, nodes, nodeReports, context.items());
+    names = new NameTable(context, catalog);
+    entryNames = new EntryNames(context, table, catalog);
   }
 
   CatalogLeader start() {
     supervisor.start();
-    if (!table.entries().isEmpty()) {
-      supervisor.promptAll();
-    }
+    names.start();
     return this;
+  }
+
+  @Override
+  public void sweep() {
+    nodeReports.dropExpired();
   }
 
   Result<Pending> begin(BlobMessage.BeginPut request) {
     Optional<Failure> failure = register(request);
     if (failure.isEmpty()) {
-      supervisor.start();
       supervisor.placement(request.put().id()).putBegan(request.put());
       if (permissions(request.put().origin()).isRestricted()) {
         uploaders.add(Uploader.of(request.put()));
       }
     }
     return result(failure, PENDING);
+  }
+
+  /** Rejects what would store a blob or a name in the wrong shard. */
+  @Override
+  public Optional<Failure> check(LeaderRequest<?> request) {
+    Stream<Integer> shards = Stream.empty();
+    if (request instanceof BlobMessage.BeginPut begin) {
+      shards = Stream.of(Shards.of(begin.put().id()));
+    } else if (request instanceof MoveName move) {
+      shards = Stream.of(Shards.of(move.name()));
+    } else if (request instanceof Report report) {
+      shards = report.copies().stream().map(copy -> Shards.of(copy.id()));
+    }
+    return shards.allMatch(shard -> shard == shard())
+        ? Optional.empty()
+        : Optional.of(Failure.of(Failure.Kind.INVALID, "the request belongs to another shard"));
+  }
+
+  /** Entries are in memory, but manifests and names are not. */
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof MoveName move) {
+      items.item(Name.PREFIX + move.name());
+    } else if (request instanceof ReadName read) {
+      items.item(Name.PREFIX + read.name());
+    } else if (request instanceof Lookup lookup) {
+      if (!BlobId.isValid(lookup.blob())) {
+        items.item(Name.PREFIX + lookup.blob());
+      } else if (lookup.wantsManifest()) {
+        items.item(CatalogItem.StoredManifest.key(new BlobId(lookup.blob())));
+      }
+    }
+  }
+
+  int shard() {
+    return Shards.at(context.id());
   }
 
   /** The choice of holders is a change of its own, which a command's handler must not make. */
@@ -109,17 +167,11 @@ final class CatalogLeader implements ServiceState {
       return Optional.of(CatalogClient.forged(put.id()));
     }
     if (table.get(put.id()).isPresent()) {
-      return nameConflict(put);
+      table.unsettled().add(put.id());
+      return Optional.empty();
     }
     reports.firstPutBegan(put.id());
-    return nameConflict(put).or(() -> table.add(manifest, request.createdMillis(), PENDING));
-  }
-
-  private Optional<Failure> nameConflict(Put put) {
-    return put.name()
-        .filter(name -> put.expected().isPresent() && !table.resolve(name).equals(put.expected()))
-        .map(name -> "the name " + Names.abbreviate(name) + " does not hold the expected id")
-        .map(reason -> Failure.of(Failure.Kind.REFUSED, reason));
+    return table.add(manifest, request.createdMillis(), PENDING);
   }
 
   private BlobPermissions permissions(Peer origin) {
@@ -139,7 +191,12 @@ final class CatalogLeader implements ServiceState {
     }
     supervisor.placement(put.id()).putPolled(put);
     open.hold(put.id(), () -> reviewPut(put, open));
-    open.expireAfter(OpenRequest.MAX_WAIT, () -> open.respond(NO));
+    open.expireAfter(
+        OpenRequest.MAX_WAIT,
+        () -> {
+          supervisor.promptHolders(put.id());
+          open.respond(NO);
+        });
     supervisor.review(put.id());
   }
 
@@ -172,18 +229,13 @@ final class CatalogLeader implements ServiceState {
       return Result.ok(PENDING);
     }
     Entry published = entry.withCopies(Math.max(entry.copies(), put.copies()));
-    Optional<Failure> failure =
-        nameConflict(put).or(() -> put.name().flatMap(name -> CatalogTable.nameLimit(entry, name)));
+    Optional<Failure> failure = put.name().flatMap(name -> CatalogTable.nameLimit(entry, name));
     if (failure.isPresent()) {
       endPut(entry, failure);
       return Result.failed(failure.get());
     }
-    Entry named = put.name().map(name -> published.withName(name, true)).orElse(published);
-    Found response = found(permissions(put.origin()).visible(named), false);
-    failure =
-        put.name().isPresent()
-            ? table.moveName(put.name().get(), Optional.of(published), response)
-            : table.update(published, response);
+    Found response = found(permissions(put.origin()).visible(published), false);
+    failure = table.update(published, response);
     endPut(entry, failure);
     return result(failure, response);
   }
@@ -210,17 +262,35 @@ final class CatalogLeader implements ServiceState {
     return Result.ok(reports.onReport(report));
   }
 
-  Result<Found> lookup(BlobMessage.Lookup lookup) {
+  /** Renews a node's report, and sets this shard's bits in the response. */
+  void heartbeat(Heartbeat heartbeat, int bit, BitSet known, BitSet waiting) {
+    Optional<NodeReport> report = nodeReports.renew(heartbeat);
+    known.set(bit, report.isPresent());
+    waiting.set(
+        bit,
+        report
+            .map(each -> !each.isRenewable || !each.open.isEmpty())
+            .orElseGet(() -> !table.heldBy(heartbeat.node().id()).isEmpty()));
+  }
+
+  void lookup(Lookup lookup, OpenRequest<Found> open) {
     BlobPermissions permissions = permissions(lookup.origin());
-    Optional<Entry> known = table.find(lookup.blob());
-    Optional<Failure> denial = permissions.denial(known);
-    if (denial.isPresent() && BlobId.isValid(lookup.blob())) {
-      return Result.failed(denial.get());
+    Consumer<Result<Found>> respond =
+        result ->
+            open.complete(result.map(found -> found.withEntry(permissions.visible(found.entry()))));
+    if (!BlobId.isValid(lookup.blob())) {
+      names.lookup(lookup, respond);
+      return;
     }
-    return known
-        .filter(entry -> entry.isPublished() || lookup.includesUnpublished())
-        .map(entry -> Result.ok(found(permissions.visible(entry), lookup.wantsManifest())))
-        .orElseGet(() -> notFound(lookup.blob()));
+    Optional<Entry> known = table.get(new BlobId(lookup.blob()));
+    Optional<Failure> denial = permissions.denial(known);
+    respond.accept(
+        denial.isPresent()
+            ? Result.failed(denial.get())
+            : known
+                .filter(entry -> entry.isPublished() || lookup.includesUnpublished())
+                .map(entry -> Result.ok(found(entry, lookup.wantsManifest())))
+                .orElseGet(() -> notFound(lookup.blob())));
   }
 
   private Found found(Entry entry, boolean wantsManifest) {
@@ -232,49 +302,62 @@ final class CatalogLeader implements ServiceState {
         placement.sources(entry));
   }
 
-  Result<BlobMessage.Listing> list(BlobMessage.ListBlobs list) {
-    List<Found> page = new ArrayList<>();
-    int nameChars = 0;
+  /** Describes the visible blobs whose ids follow {@code after}, without holders and sources. */
+  List<Found> list(Optional<BlobId> after, int limit) {
     NavigableMap<BlobId, Entry> all = table.entries();
-    for (Entry entry : list.after().map(id -> all.tailMap(id, false)).orElse(all).values()) {
+    List<Found> page = new ArrayList<>();
+    for (Entry entry : after.map(id -> all.tailMap(id, false)).orElse(all).values()) {
+      if (page.size() == limit) {
+        break;
+      }
       if (entry.isPublished()) {
-        if (page.size() == list.limit() || nameChars > MAX_PAGE_NAME_CHARS) {
-          return Result.ok(new BlobMessage.Listing(page, true));
-        }
         int copies = supervisor.placement(entry.id()).believedCopies(entry);
         page.add(new Found(entry.withHolders(List.of()), copies, Optional.empty(), List.of()));
-        nameChars += entry.names().stream().mapToInt(String::length).sum();
       }
     }
-    return Result.ok(new BlobMessage.Listing(page, false));
+    return page;
   }
 
-  Result<Outcome> moveName(BlobMessage.MoveName move) {
-    Optional<Entry> target = move.target().flatMap(table::get).filter(Entry::isPublished);
-    // A name grants access to its blob, so the sender must have that access already.
-    Optional<Failure> denial =
-        move.target().flatMap(id -> permissions(move.origin()).denial(target));
-    if (denial.isPresent()) {
-      return Result.failed(denial.get());
-    }
-    if (target.isEmpty() && move.target().isPresent()) {
-      return notFound(move.target().get().hex());
-    }
-    return table.resolve(move.name()).equals(move.expected())
-        ? result(table.moveName(move.name(), target, YES), YES)
-        : Result.ok(NO);
+  void whenCommitted(Runnable action) {
+    context.items().whenCommitted(action);
+  }
+
+  /** A name grants access to its blob, so the sender must have that access, or the content. */
+  void name(NameBlob request, OpenRequest<NameState> open) {
+    permissions(request.origin())
+        .denial(table.get(request.id()))
+        .filter(any -> !uploaders.contains(new Uploader(request.origin().id(), request.id())))
+        .ifPresentOrElse(
+            denial -> open.complete(Result.failed(denial)), () -> entryNames.name(request, open));
+  }
+
+  void refreshName(RefreshName request, OpenRequest<Outcome> open) {
+    entryNames.refresh(request, open);
+  }
+
+  Result<NameState> moveName(MoveName move) {
+    return names.move(move);
+  }
+
+  Result<NameState> readName(ReadName read) {
+    return names.read(read);
   }
 
   Result<Outcome> delete(BlobMessage.Delete delete) {
-    Optional<Entry> entry = table.find(delete.blob()).filter(Entry::isPublished);
-    Optional<BlobId> id = entry.map(Entry::id).or(() -> reports.unlisted(delete.blob()));
-    if (id.isEmpty()) {
+    BlobId id = delete.id();
+    Optional<Entry> entry = table.get(id).filter(Entry::isPublished);
+    if (entry.isEmpty() && !reports.isUnlisted(id)) {
       return Result.ok(NO);
     }
-    Optional<Failure> failure = table.delete(id.get(), YES);
+    if (entryNames.isBusy(id)) {
+      return Result.failed(Failure.Kind.UNAVAILABLE, "a name of the blob is being moved");
+    }
+    if (entry.filter(found -> !found.names().isEmpty()).isPresent()) {
+      return Result.failed(Failure.Kind.REFUSED, "the blob keeps getting new names");
+    }
+    Optional<Failure> failure = table.delete(id, YES);
     if (failure.isEmpty()) {
-      reports.deleted(id.get());
-      entry.ifPresentOrElse(supervisor::removed, supervisor::promptAll);
+      entry.ifPresentOrElse(supervisor::removed, () -> supervisor.promptAllWithCopy(id));
     }
     return result(failure, YES);
   }
@@ -283,7 +366,7 @@ final class CatalogLeader implements ServiceState {
     return failure.map(Result::<R>failed).orElseGet(() -> Result.ok(response));
   }
 
-  private static <R> Result<R> notFound(String blob) {
+  static <R> Result<R> notFound(String blob) {
     String what = BlobId.isValid(blob) ? "the id " + blob : "the name " + Names.abbreviate(blob);
     return Result.failed(Failure.Kind.NOT_FOUND, "no blob has " + what);
   }
@@ -298,7 +381,7 @@ final class CatalogLeader implements ServiceState {
 
   @Override
   public long heapBytes() {
-    return table.heapBytes();
+    return table.heapBytes() + nodeReports.heapBytes();
   }
 
   /** Copies must be supervised without a pause. */
@@ -309,7 +392,7 @@ final class CatalogLeader implements ServiceState {
 
   @Override
   public boolean isIdle() {
-    return false;
+    return table.isEmpty() && nodeReports.isEmpty() && names.isIdle();
   }
 
   @Override

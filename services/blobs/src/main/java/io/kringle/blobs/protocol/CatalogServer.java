@@ -1,57 +1,108 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Found;
+import io.kringle.blobs.messages.BlobMessage.Heartbeat;
+import io.kringle.blobs.messages.BlobMessage.HeartbeatAck;
+import io.kringle.blobs.messages.BlobMessage.Listing;
+import io.kringle.blobs.messages.BlobMessage.Lookup;
+import io.kringle.blobs.messages.BlobMessage.MoveName;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.Pending;
+import io.kringle.blobs.messages.BlobMessage.ReadName;
+import io.kringle.blobs.messages.BlobMessage.RefreshName;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.CatalogItem.Name;
+import io.kringle.blobs.messages.Shards;
+import io.kringle.common.Async;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.ArcStatus;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
-/** Runs the blob catalog while this node leads its arc. */
+/** Runs the shards of the blob catalog that lie in the arcs which this node leads. */
 final class CatalogServer {
   /** Outlasts a query of all nodes, which may reach the next leader before this one. */
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Bounds the work of a tick while very many blobs lack copies. */
+  private static final int MAX_REVIEWS_PER_TICK = 2 * Shards.COUNT;
+
+  /** Keeps a page within one message, at three bytes per character. */
+  private static final int MAX_PAGE_NAME_CHARS = 200_000;
+
   private final LayerContext node;
   private final NodeStates nodes;
+  private final IntConsumer promptSelf;
   private final ReplicatedService<CatalogLeader> leaders;
-  private boolean isEnabled;
+  private final CatalogClient catalog;
 
-  /** When this node last stopped leading a catalog that had blobs. */
+  /** The term in which each shard was loaded, or was found to have no items. */
+  private final Map<Integer, LeaderTerm> examined = new HashMap<>();
+
+  /** The term in which all shards of an arc were examined. */
+  private final BoundedMap<Arc, LeaderTerm> servedArcs = new BoundedMap<>(Shards.COUNT);
+
+  private boolean isEnabled;
+  private boolean isTicking;
+
+  /** When this node last stopped leading a shard that had blobs. */
   private OptionalLong resignedAt = OptionalLong.empty();
 
-  CatalogServer(LayerContext node, NodeStates nodes, Runnable promptSelf) {
+  CatalogServer(LayerContext node, NodeStates nodes, IntConsumer promptSelf) {
     this.node = node;
     this.nodes = nodes;
+    this.promptSelf = promptSelf;
     leaders =
-        ReplicatedService.of(
-                CollectionKind.BLOBS,
-                context ->
-                    new CatalogLeader(node, context, nodes, promptSelf, this::resigned).start())
-            .command(BlobMessage.BeginPut.class, CatalogLeader::begin)
+        ReplicatedService.of(CollectionKind.BLOBS, this::load)
+            .command(BlobMessage.BeginPut.class, this::begin)
             .longPoll(BlobMessage.AwaitCopies.class, CatalogLeader::awaitCopies)
             .command(BlobMessage.Publish.class, CatalogLeader::publish)
-            .command(BlobMessage.MoveName.class, CatalogLeader::moveName)
             .command(BlobMessage.Delete.class, CatalogLeader::delete)
-            .idempotent(BlobMessage.Report.class, CatalogLeader::report)
-            .query(BlobMessage.Lookup.class, CatalogLeader::lookup)
-            .query(BlobMessage.ListBlobs.class, CatalogLeader::list)
-            .only(List.of(CatalogTable.COLLECTION), (items, term) -> isEnabled)
-            .describedAs(items -> "the blob catalog")
+            .async(Lookup.class, CatalogLeader::lookup)
+            .async(BlobMessage.ListBlobs.class, this::list)
+            .async(NameBlob.class, CatalogLeader::name)
+            .async(RefreshName.class, CatalogLeader::refreshName)
+            .command(MoveName.class, CatalogLeader::moveName)
+            .query(ReadName.class, CatalogLeader::readName)
+            .idempotent(Report.class, CatalogLeader::report)
+            .idempotent(Heartbeat.class, this::heartbeat)
+            .only(Shards.COLLECTIONS, (items, term) -> isEnabled && !items.page("", 1).isEmpty())
+            .describedAs(items -> "a shard of the blob catalog")
             .onRestore((key, item) -> restored(item))
             .start(node.services());
+    catalog = new CatalogClient(leaders.client(), () -> node.ring().self(), node.world());
   }
 
-  ServiceClient client() {
-    return leaders.client();
+  CatalogClient client() {
+    return catalog;
   }
 
   /** Makes each term begin with supervision. A node without a blob store sets no timers. */
@@ -59,18 +110,138 @@ final class CatalogServer {
     isEnabled = true;
   }
 
+  private CatalogLeader load(ServiceContext context) {
+    CatalogLeader leader =
+        new CatalogLeader(node, context, nodes, catalog, promptSelf, this::resigned).start();
+    if (!leader.table().isEmpty()) {
+      startTicking();
+    }
+    return leader;
+  }
+
+  private Result<Pending> begin(CatalogLeader leader, BlobMessage.BeginPut request) {
+    startTicking();
+    return leader.begin(request);
+  }
+
+  private void startTicking() {
+    if (!isTicking) {
+      isTicking = true;
+      node.world().after(TICK, this::tick);
+    }
+  }
+
+  /** Supervises the shards, for as long as any has blobs. */
+  private void tick() {
+    isTicking = false;
+    forEach(CopySupervisor::noteAbsentHolders);
+    long busy =
+        leaders.loaded().stream().filter(each -> !each.table().unsettled().isEmpty()).count();
+    int share = (int) (MAX_REVIEWS_PER_TICK / Math.max(1, busy));
+    forEach(supervisor -> supervisor.reviewUnsettled(share));
+    if (hasBlobs()) {
+      startTicking();
+    }
+  }
+
+  private boolean hasBlobs() {
+    return leaders.loaded().stream().anyMatch(each -> !each.table().isEmpty());
+  }
+
+  /** Runs an action for each loaded shard, so that an exception suspends only that shard. */
+  private void forEach(Consumer<CopySupervisor> action) {
+    leaders.map(
+        leader -> {
+          action.accept(leader.supervisor());
+          return true;
+        });
+  }
+
   private void resigned() {
     resignedAt = OptionalLong.of(node.world().now());
   }
 
+  /** Returns this node's term for a shard, whose state is then loaded unless it has no items. */
+  private Optional<LeaderTerm> examine(int shard) {
+    Id collection = Shards.collection(shard);
+    Optional<LeaderTerm> term = leaders.term(collection);
+    if (term.isPresent() && !term.get().equals(examined.get(shard))) {
+      if (!node.services().collections().items(collection, "", 1).isEmpty()
+          && !leaders.with(collection, leader -> {})) {
+        return Optional.empty();
+      }
+      examined.put(shard, term.get());
+    }
+    return term;
+  }
+
+  /** The consecutive shards of one arc, and the states of those that may have anything. */
+  private record Run(int lastShard, List<CatalogLeader> states) {}
+
+  /**
+   * Returns the shards from that of a request on. They share one log, so the proof of leadership
+   * for the request holds for all of them.
+   */
+  private Run runFrom(CatalogLeader addressed, int maxShard) {
+    int first = addressed.shard();
+    Optional<LeaderTerm> term = examine(first);
+    int end = first + 1;
+    while (end <= maxShard && term.isPresent() && examine(end).equals(term)) {
+      end++;
+    }
+    int last = end - 1;
+    return new Run(
+        last,
+        leaders.loaded().stream()
+            .filter(each -> each.shard() >= first && each.shard() <= last)
+            .sorted(Comparator.comparingInt(CatalogLeader::shard))
+            .toList());
+  }
+
+  private Result<HeartbeatAck> heartbeat(CatalogLeader addressed, Heartbeat heartbeat) {
+    nodes.reported(heartbeat.node(), heartbeat.intent());
+    Run run = runFrom(addressed, Shards.COUNT - 1);
+    BitSet known = new BitSet();
+    BitSet waiting = new BitSet();
+    for (CatalogLeader each : run.states()) {
+      each.heartbeat(heartbeat, each.shard() - addressed.shard(), known, waiting);
+    }
+    return Result.ok(
+        new HeartbeatAck(
+            run.lastShard(), Bytes.of(known.toByteArray()), Bytes.of(waiting.toByteArray())));
+  }
+
+  private void list(
+      CatalogLeader addressed, BlobMessage.ListBlobs list, OpenRequest<Listing> open) {
+    Run run = runFrom(addressed, list.lastShard());
+    List<Found> found = new ArrayList<>();
+    run.states()
+        .forEach(each -> found.addAll(each.list(list.after(), list.limit() + 1 - found.size())));
+    int size = 0;
+    int nameChars = 0;
+    while (size < Math.min(found.size(), list.limit()) && nameChars <= MAX_PAGE_NAME_CHARS) {
+      nameChars += found.get(size++).entry().names().stream().mapToInt(String::length).sum();
+    }
+    Listing page = new Listing(found.subList(0, size), size < found.size(), run.lastShard());
+    Async.<CatalogLeader, Boolean>all(
+            run.states(),
+            Shards.COUNT,
+            each -> done -> each.whenCommitted(() -> done.accept(Result.ok(true))))
+        .start(committed -> open.respond(page));
+  }
+
   /**
    * The holders belong to the original ring; the nodes that have the files take their place. A
-   * tombstone is dropped, because the blob may have been stored again after the backup. An
-   * unreadable item stays and suspends the catalog, as to drop it would lose a blob silently.
+   * tombstone is dropped, because the blob may have been stored again after the backup. An entry
+   * may be older than its names, because each arc has its own snapshot. An unreadable item stays
+   * and suspends its shard, as to drop it would lose a blob silently.
    */
   private static Optional<Message> restored(Message item) {
-    if (item instanceof CatalogItem.Entry entry) {
+    if (item instanceof Entry entry) {
       return Optional.of(entry.withHolders(List.of()));
+    }
+    if (item instanceof Name name) {
+      return Optional.of(name.withStaleTarget());
     }
     return item instanceof CatalogItem.Tombstone ? Optional.empty() : Optional.of(item);
   }
@@ -79,36 +250,60 @@ final class CatalogServer {
     if (!isEnabled) {
       return;
     }
-    if (leaders.with(CatalogTable.COLLECTION, leader -> census(leader).report(report))) {
-      return;
-    }
+    boolean isChangingLeader = isChangingLeader();
+    census().report(report);
     if (!leaders.suspended().isEmpty()) {
-      report.risk("blobs are not accounted for, because their catalog is suspended");
-    } else if (isChangingLeader()) {
-      report.risk("blobs are not yet accounted for, because the leader of their catalog changes");
+      report.risk("blobs are not accounted for, because a shard of their catalog is suspended");
+    } else if (isChangingLeader) {
+      report.risk("blobs are not yet accounted for, because a leader of their catalog changes");
     }
   }
 
-  /** Whether this node has just handed over the catalog, or knows that no other node leads it. */
+  /**
+   * Whether this node has just handed over blobs, or knows of a shard that no other node leads and
+   * that it does not serve. Loads the shards that it does serve.
+   */
   private boolean isChangingLeader() {
     Id self = node.ring().self().id();
-    return resignedAt.stream().anyMatch(at -> node.world().now() - at < HAND_OVER.toNanos())
-        || node.records().arcs().stream()
-            .filter(arc -> arc.arc().contains(CatalogTable.COLLECTION))
-            .anyMatch(arc -> arc.leader().orElse(self).equals(self));
+    boolean isUnserved = false;
+    for (ArcStatus status : node.records().arcs()) {
+      isUnserved |= status.leader().orElse(self).equals(self) && !serves(status.arc());
+    }
+    return isUnserved
+        || resignedAt.stream().anyMatch(at -> node.world().now() - at < HAND_OVER.toNanos());
   }
 
-  private Census census(CatalogLeader leader) {
-    return Census.of(leader.table().entries().values(), leader.supervisor()::placement, nodes);
+  /** Loads the shards of an arc once in each term, and returns whether this node serves all. */
+  private boolean serves(Arc arc) {
+    int near = Shards.at(arc.from());
+    int first = arc.contains(Shards.collection(near)) ? near : (near + 1) % Shards.COUNT;
+    Optional<LeaderTerm> term = leaders.term(Shards.collection(first));
+    if (term.isPresent() && term.equals(servedArcs.find(arc))) {
+      return true;
+    }
+    long unserved =
+        IntStream.range(0, Shards.COUNT)
+            .filter(shard -> arc.contains(Shards.collection(shard)) && examine(shard).isEmpty())
+            .count();
+    if (unserved == 0) {
+      term.ifPresent(current -> servedArcs.putNewest(arc, current));
+    }
+    return unserved == 0;
+  }
+
+  private Census census() {
+    Census census = new Census(hasBlobs() ? nodes.members() : 0);
+    forEach(supervisor -> supervisor.count(census));
+    return census;
   }
 
   void metrics(MetricsSnapshot metrics) {
-    Optional<Census> census = leaders.map(this::census).stream().findFirst();
-    int entries = leaders.map(each -> each.table().entries().size()).stream().findFirst().orElse(0);
+    Census census = census();
+    int entries = leaders.loaded().stream().mapToInt(each -> each.table().entries().size()).sum();
     metrics
         .gauge("blobs.catalog.entries", entries)
-        .gauge("blobs.under.replicated", census.map(Census::underReplicated).orElse(0))
-        .gauge("blobs.unavailable", census.map(Census::unavailable).orElse(0));
+        .gauge("blobs.under.replicated", census.underReplicated())
+        .gauge("blobs.unavailable", census.unavailable());
   }
 
   void checkInvariants() {

@@ -3,21 +3,21 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.CatalogItem.Holder;
 import io.kringle.blobs.messages.CatalogItem.StoredManifest;
 import io.kringle.blobs.messages.CatalogItem.Tombstone;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,16 +26,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Holds the entries of the blob catalog at its leader, including uncommitted changes. A method that
- * changes the table returns the failure if the log rejects the change, and then has no effect. A
- * {@code response} is that of the running command, and is stored with the change.
+ * Holds the entries of one shard of the blob catalog at its leader, including uncommitted changes.
+ * A method that changes the table returns the failure if the log rejects the change, and then has
+ * no effect. A {@code response} is that of the running command, and is stored with the change.
  */
 final class CatalogTable {
-  /** The collection of the catalog. The number of its kind is persisted. */
-  static final Id COLLECTION = CollectionKind.BLOBS.collection("blobs");
-
-  /** Keeps one change within its size limit. */
-  private static final int MAX_FREED_AT_ONCE = 256;
+  /** The number of deletions that a shard remembers. */
+  private static final int MAX_TOMBSTONES = 16;
 
   /** The assumed heap of a blob's placement and index entries, and of each of its names. */
   private static final int BLOB_BYTES = 512;
@@ -46,10 +43,13 @@ final class CatalogTable {
   private final CollectionView view;
   private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
 
-  /** The inverse of the entries' names. */
-  private final Map<String, BlobId> names = new HashMap<>();
+  /** The inverse of the entries' holders. */
+  private final Map<Id, Set<BlobId>> held = new LinkedHashMap<>();
 
-  /** Oldest first, and at most {@link CatalogItem#MAX_BLOBS}. No blob also has an entry. */
+  /** Includes every blob that has changed since it was last found to have its wanted copies. */
+  private final Set<BlobId> unsettled = new LinkedHashSet<>();
+
+  /** Oldest first, and at most {@link #MAX_TOMBSTONES}. No blob also has an entry. */
   private final Map<BlobId, Tombstone> tombstones = new LinkedHashMap<>();
 
   private long nextSequence;
@@ -81,7 +81,6 @@ final class CatalogTable {
     List<Tombstone> changed =
         tombstones.values().stream()
             .filter(each -> each.holders().contains(node) && !reported.contains(each.id()))
-            .limit(MAX_FREED_AT_ONCE)
             .map(each -> each.withFreed(node))
             .toList();
     CollectionView.WriteBatch batch = view.batch();
@@ -100,13 +99,23 @@ final class CatalogTable {
     return Optional.ofNullable(entries.get(id));
   }
 
-  /** Finds an entry by id or name. */
-  Optional<Entry> find(String blob) {
-    return BlobId.isValid(blob) ? get(new BlobId(blob)) : resolve(blob).flatMap(this::get);
+  /** Returns the ids of the holders of all blobs, for reading. */
+  Set<Id> holders() {
+    return held.keySet();
   }
 
-  Optional<BlobId> resolve(String name) {
-    return Optional.ofNullable(names.get(name));
+  /** Returns the blobs of which a node is a holder, for reading. */
+  Set<BlobId> heldBy(Id node) {
+    return held.getOrDefault(node, Collections.emptySet());
+  }
+
+  /** Returns the blobs that need supervision. The caller adds to them, and removes from them. */
+  Set<BlobId> unsettled() {
+    return unsettled;
+  }
+
+  boolean isEmpty() {
+    return entries.isEmpty();
   }
 
   Optional<Bytes> manifest(BlobId id) {
@@ -116,7 +125,8 @@ final class CatalogTable {
   /** Adds an unpublished entry. */
   Optional<Failure> add(Manifest manifest, long createdMillis, Message response) {
     if (entries.size() >= CatalogItem.MAX_BLOBS) {
-      String reason = "the ring has the maximum of %d blobs; delete some";
+      String reason =
+          "the shard of the catalog for this id has the maximum of %d blobs; delete some";
       return Optional.of(
           Failure.of(Failure.Kind.NO_SPACE, reason.formatted(CatalogItem.MAX_BLOBS)));
     }
@@ -128,37 +138,21 @@ final class CatalogTable {
     Entry entry =
         new Entry(
             id, manifest.length(), 0, createdMillis, List.of(), List.of(), UnknownFields.NONE);
-    return write(batch, List.of(entry));
+    return write(batch, entry);
   }
 
   Optional<Failure> update(Entry entry) {
-    return write(view.batch(), List.of(entry));
+    return write(view.batch(), entry);
   }
 
   Optional<Failure> update(Entry entry, Message response) {
-    return write(batch(response), List.of(entry));
-  }
-
-  /** Takes a name from the entry that has it, and stores the target with the name, atomically. */
-  Optional<Failure> moveName(String name, Optional<Entry> target, Message response) {
-    List<Entry> changed = new ArrayList<>();
-    find(name).ifPresent(entry -> changed.add(entry.withName(name, false)));
-    if (target.isPresent()) {
-      Optional<Failure> full =
-          nameLimit(target.get(), name)
-              .or(() -> names.containsKey(name) ? Optional.empty() : view.memoryRefusal());
-      if (full.isPresent()) {
-        return full;
-      }
-      changed.add(target.get().withName(name, true));
-    }
-    return write(batch(response), changed);
+    return write(batch(response), entry);
   }
 
   /** Returns the failure if an entry has no room for a name. */
   static Optional<Failure> nameLimit(Entry entry, String name) {
     String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
-    return entry.withName(name, false).names().size() == CatalogItem.MAX_NAMES
+    return entry.withName(name, false).names().size() >= CatalogItem.MAX_NAMES
         ? Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason))
         : Optional.empty();
   }
@@ -172,9 +166,7 @@ final class CatalogTable {
             .toList();
     Tombstone tombstone = new Tombstone(id, nextSequence, holders, List.of());
     Optional<BlobId> oldest =
-        tombstones.keySet().stream()
-            .findFirst()
-            .filter(any -> tombstones.size() >= CatalogItem.MAX_BLOBS);
+        tombstones.keySet().stream().findFirst().filter(any -> tombstones.size() >= MAX_TOMBSTONES);
     CollectionView.WriteBatch batch = batch(response);
     oldest.ifPresent(dropped -> batch.remove(Tombstone.PREFIX + dropped));
     batch.put(Tombstone.PREFIX + id, tombstone);
@@ -208,11 +200,11 @@ final class CatalogTable {
     return batch;
   }
 
-  private Optional<Failure> write(CollectionView.WriteBatch batch, List<Entry> changed) {
-    changed.forEach(entry -> batch.put(Entry.PREFIX + entry.id(), entry));
+  private Optional<Failure> write(CollectionView.WriteBatch batch, Entry entry) {
+    batch.put(Entry.PREFIX + entry.id(), entry);
     Optional<Failure> failure = view.change(batch);
     if (failure.isEmpty()) {
-      changed.forEach(this::index);
+      index(entry);
     }
     return failure;
   }
@@ -227,26 +219,34 @@ final class CatalogTable {
     unindex(entry.id());
     entries.put(entry.id(), entry);
     entryBytes += bytesOf(entry);
-    entry.names().forEach(name -> names.put(name, entry.id()));
+    unsettled.add(entry.id());
+    for (Holder holder : entry.holders()) {
+      held.computeIfAbsent(holder.node().id(), node -> new LinkedHashSet<>()).add(entry.id());
+    }
   }
 
   private void unindex(BlobId id) {
     Entry old = entries.remove(id);
     if (old != null) {
-      old.names().forEach(names::remove);
+      unsettled.remove(id);
+      for (Holder holder : old.holders()) {
+        held.computeIfPresent(
+            holder.node().id(), (node, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+      }
       entryBytes -= bytesOf(old);
     }
   }
 
   void checkInvariants() {
     Invariant.holds(
-        names.size() == entries.values().stream().mapToInt(entry -> entry.names().size()).sum(),
-        "a name belongs to two blobs, or to none");
+        held.values().stream().mapToInt(Set::size).sum()
+            == entries.values().stream().mapToInt(entry -> entry.holders().size()).sum(),
+        "the index of holders differs from the entries");
     Invariant.holds(
         entries.values().stream().allMatch(each -> each.isPublished() || each.names().isEmpty()),
         "an unpublished blob has a name");
     Invariant.holds(
-        tombstones.size() <= CatalogItem.MAX_BLOBS
+        tombstones.size() <= MAX_TOMBSTONES
             && tombstones.keySet().stream().noneMatch(entries::containsKey),
         "there are too many tombstones, or a deleted blob has an entry");
   }

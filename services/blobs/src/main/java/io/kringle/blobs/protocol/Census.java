@@ -4,10 +4,8 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.node.spi.HealthReport;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Sorts the visible blobs by what they lack. It is computed for each query, and counts only
@@ -21,21 +19,19 @@ final class Census {
   /** The blobs that have a copy on each member, but had more before the ring shrank. */
   private final List<BlobId> reduced = new ArrayList<>();
 
-  private Census() {}
+  private final int members;
 
-  static Census of(
-      Collection<Entry> entries, Function<BlobId, Placement> placements, NodeStates nodes) {
-    Census census = new Census();
-    int members = entries.isEmpty() ? 0 : Math.max(1, nodes.members());
-    for (Entry entry : entries) {
-      if (entry.isPublished()) {
-        census.add(entry, placements.apply(entry.id()), members);
-      }
-    }
-    return census;
+  /** Starts an empty census in a ring with this number of members. */
+  Census(int members) {
+    this.members = Math.max(1, members);
   }
 
-  private void add(Entry entry, Placement placement, int members) {
+  /** Adds a blob that has the only copy that it wants. */
+  void addSingle(BlobId id) {
+    withOnlyOne.add(id);
+  }
+
+  void add(Entry entry, Placement placement) {
     int confirmed = placement.confirmedCopies(entry);
     if (confirmed == 0 && placement.isUnavailable(entry)) {
       withoutCopy.add(entry.id());

@@ -2,220 +2,244 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.BlobMessage.Copy;
-import io.kringle.blobs.messages.BlobMessage.CopyState;
-import io.kringle.blobs.messages.BlobMessage.Instructions;
+import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.Intent;
-import io.kringle.blobs.messages.BlobMessage.Notice;
-import io.kringle.blobs.messages.BlobMessage.Reliance;
-import io.kringle.common.Async;
-import io.kringle.common.Result;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Event;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
- * Reports this node's copies to the blob catalog, and follows the instructions in each response:
- * keep a durable copy, turn it into cache, or delete it.
- *
- * <p>Invariant: one round of listing, reporting and discarding runs at a time. So instructions
- * apply in the order of the catalog's changes, and nothing is discarded without a response.
+ * Keeps this node's copies in line with the blob catalog. It passes the changes of the disk to the
+ * {@link ShardReporter}s, renews their reports with {@link Heartbeats}, and sums up what they know.
  */
-final class CopyReporter {
-  /** Spaces out long reports: each line delays the next one by this many nanoseconds. */
-  private static final long DELAY_PER_COPY = 100_000;
-
+final class CopyReporter implements Heartbeats.Listener {
   /** The interval between reports while the catalog or this node waits for the other. */
-  private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
+  static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
 
   /** A catalog that is silent for longer than an election takes cannot have copies made. */
-  private static final long CATALOG_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+  static final long CATALOG_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** The interval of the heartbeats to a distant shard that counts on no copy of this node. */
+  private static final long CACHE_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
   private final LayerContext node;
-  private final CatalogClient catalog;
-  private final LocalStore store;
-  private final Duties duties;
-  private final BlobRetention retention;
-  private final boolean isMember;
+  private final NodeStates nodes;
+  private final Heartbeats heartbeats;
+  private final Map<Integer, ShardReporter> shards = new TreeMap<>();
+  private final long startedAt;
+
+  final World world;
+  final CatalogClient catalog;
+  final LocalStore store;
+  final Duties.Limits limits = Duties.Limits.create();
+  final long session;
+  final boolean isMember;
+
+  /** When each shard with a report last had a heartbeat, or got its first copy. */
+  private final Map<Integer, Long> renewedAt = new TreeMap<>();
+
+  /** The nearby shards that have not said whether they count on this node, since it started. */
+  private final BitSet unasked = new BitSet();
+
+  /** The shards that have not yet answered the first report that they need. */
+  private final BitSet unreconciled = new BitSet();
 
   private Timer timer = Timer.NONE;
-  private boolean isBusy;
-  private boolean isPrompted;
-  private boolean isErased;
-  private boolean hasFirstCopies;
   private Intent intent = Intent.STAY;
 
-  /** Whether the latest report was denied. Such a client reports only when it is prompted. */
-  private boolean isDenied;
+  /** Whether the nearby shards may remember another intent than the current one. */
+  private boolean owesIntent;
 
-  /** The copies of the latest round; empty before the first. */
-  private Optional<Map<BlobId, LocalCopy>> local = Optional.empty();
-
-  /** Whether the catalog has answered a report since this node started. */
+  private boolean hasListed;
   private boolean hasReconciled;
+  private boolean hasFirstCopies;
+  private boolean isErased;
 
-  /** Whether the catalog may count on a copy that this node has not, or on an earlier intent. */
-  private boolean owesReport;
+  /** When this node joined, changed its intent, or last got nearer to its first reconciliation. */
+  private long progressAt;
 
-  /** The latest response to a report with the current intent. */
-  private Optional<Reliance> reliance = Optional.empty();
-
-  /** The time of that response, or else of the change of intent, or of joining. */
-  private long answeredAt;
-
-  CopyReporter(LayerContext node, CatalogClient catalog, LocalStore store) {
+  CopyReporter(LayerContext node, NodeStates nodes, CatalogClient catalog, LocalStore store) {
     this.node = node;
+    this.nodes = nodes;
     this.catalog = catalog;
     this.store = store;
-    duties = new Duties(node.world(), catalog, store, this::prompt);
-    retention = new BlobRetention(node.world());
+    world = node.world();
+    session = world.random().nextLong();
+    startedAt = world.now();
+    heartbeats = new Heartbeats(catalog, () -> new Heartbeat(self(), session, intent), this);
     isMember = !node.ring().self().isClient();
     hasReconciled = !isMember;
-    oweReport();
   }
 
-  /** The catalog counts on no copy of a client, so a client owes it no report. */
-  private void oweReport() {
-    owesReport |= isMember;
+  Peer self() {
+    return node.ring().self();
   }
 
-  /** Reports as soon as possible, even if this node has no copies. */
-  void prompt() {
-    isPrompted = true;
-    report();
+  Intent intent() {
+    return intent;
   }
 
-  /** Starts a round, unless one is running. A node without copies or news sends nothing. */
-  void report() {
-    if (isBusy || isErased) {
-      return;
-    }
-    timer.cancel();
-    if (!node.ring().isActive()) {
-      timer = node.world().after(BlobsConfig.REPORT_INTERVAL, this::report);
-      return;
-    }
-    isBusy = true;
-    if (isPrompted) {
-      oweReport();
-    }
-    isPrompted = false;
-    store.list(
-        result -> {
-          if (result instanceof Result.Ok<List<LocalCopy>> listed) {
-            send(listed.value());
-          } else {
-            endRound(0);
-          }
-        });
+  boolean isActive() {
+    return node.ring().isActive();
   }
 
-  private void send(List<LocalCopy> listed) {
-    Map<BlobId, LocalCopy> copies = new LinkedHashMap<>();
-    listed.forEach(copy -> copies.put(copy.manifest().id(), copy));
-    local = Optional.of(copies);
-    retention.listed(copies.keySet());
-    List<Copy> all = duties.advance(copies);
-    listed.stream()
-        .map(CopyReporter::unassigned)
-        .filter(line -> !duties.contains(line.id()))
-        .sorted(Comparator.comparing(line -> retention.isUnlisted(line.id())))
-        .forEach(all::add);
-    if (all.isEmpty() && !owesReport && intent == Intent.STAY) {
-      endRound(0);
-      return;
-    }
-    List<Copy> lines = all.subList(0, Math.min(all.size(), BlobMessage.MAX_REPORTED));
-    Intent reported = intent;
-    Async<Instructions> report =
-        catalog.request(new BlobMessage.Report(node.ring().self(), reported, lines));
-    report.start(
-        result -> {
-          isDenied = result.denial().isPresent();
-          if (result instanceof Result.Ok<Instructions> ok && !isErased) {
-            hasReconciled = true;
-            owesReport = reported != intent;
-            if (reported == intent) {
-              reliance = Optional.of(ok.value().reliance());
-              answeredAt = node.world().now();
-            }
-            follow(ok.value(), lines, copies);
-          } else {
-            endRound(lines.size());
-          }
-        });
+  boolean isErased() {
+    return isErased;
   }
 
-  private static Copy unassigned(LocalCopy copy) {
-    CopyState state = copy.isComplete() ? CopyState.COMPLETE : CopyState.PARTIAL;
-    return new Copy(copy.manifest().id(), copy.isDurable() ? Copy.UNKNOWN_TICKET : 0, state);
-  }
-
-  private void follow(Instructions instructions, List<Copy> lines, Map<BlobId, LocalCopy> copies) {
-    Map<BlobId, Notice.Kind> notices = new HashMap<>();
-    instructions.notices().forEach(notice -> notices.put(notice.id(), notice.kind()));
-    List<BlobId> released = new ArrayList<>();
-    List<BlobId> deleted = new ArrayList<>();
-    for (Copy line : lines) {
-      Optional<Notice.Kind> notice = Optional.ofNullable(notices.get(line.id()));
-      if (notice.filter(kind -> kind != Notice.Kind.PUT_RUNNING).isPresent()) {
-        duties.remove(line.id());
+  private ShardReporter shard(int shard) {
+    ShardReporter reporter = shards.get(shard);
+    if (reporter == null) {
+      reporter = new ShardReporter(this, shard);
+      if (hasListed) {
+        // This node had no copies in the shard when it started.
+        reporter.retention.listed(Collections.emptySet());
       }
-      LocalCopy copy = copies.get(line.id());
-      if (copy == null) {
-        // Its download may have begun since, and the next report then shows the copy.
+      shards.put(shard, reporter);
+      renewedAt.put(shard, world.now());
+    }
+    return reporter;
+  }
+
+  /** Reports to a shard as soon as possible, even if this node has no copies there. */
+  void prompt(int shard) {
+    shard(shard).prompt();
+  }
+
+  /** Reports the changes of the disk now. */
+  void reportChanges() {
+    reportChanges(() -> {});
+  }
+
+  private void reportChanges(Runnable then) {
+    if (isActive() && !isErased) {
+      store.changedShards(
+          result ->
+              result.proceed(
+                  failure -> {},
+                  changed -> {
+                    onChanges(changed);
+                    then.run();
+                  }));
+    }
+  }
+
+  private void onChanges(BitSet changed) {
+    List<ShardReporter> reporters = changed.stream().mapToObj(this::shard).toList();
+    if (!hasListed) {
+      hasListed = true;
+      unreconciled.or(changed);
+      unasked.or(nearbyShards());
+      reporters.forEach(ShardReporter::prompt);
+    } else {
+      reporters.forEach(ShardReporter::reportChanges);
+    }
+  }
+
+  /** Reports the changes and sends the heartbeats, now and then periodically. */
+  void tick() {
+    timer.cancel();
+    noteFirstCopies();
+    if (!isErased) {
+      boolean isUrgent = isMember && isActive() && (!hasReconciled || intent != Intent.STAY);
+      timer = world.after(isUrgent ? SHORT_INTERVAL : BlobsConfig.REPORT_INTERVAL, this::tick);
+      // A heartbeat must not renew the report on a disk that cannot be checked.
+      reportChanges(() -> heartbeats.send(dueShards()));
+    }
+  }
+
+  /**
+   * Returns the shards that count on this node or are nearby, and at most one other, so that cached
+   * copies add a constant to the traffic of a node.
+   */
+  private BitSet dueShards() {
+    BitSet due = (BitSet) unasked.clone();
+    if (owesIntent) {
+      due.or(nearbyShards());
+      owesIntent = intent != Intent.STAY;
+    }
+    Map.Entry<Integer, Long> oldest = null;
+    for (Map.Entry<Integer, Long> each : renewedAt.entrySet()) {
+      int shard = each.getKey();
+      if (!hasReport(shard)) {
         continue;
       }
-      switch (retention.decide(copy, notice)) {
-        case PROTECT -> store.fetch(copy.manifest(), true).start(marked -> {});
-        case RELEASE -> released.add(line.id());
-        case DELETE -> deleted.add(line.id());
-        case NONE -> {
-          if (notice.isEmpty()) {
-            duties.resumePinned(copy);
-          }
-        }
+      if (shard(shard).hasDurableReport() || isNearby(shard)) {
+        due.set(shard);
+      } else if (oldest == null || each.getValue() - oldest.getValue() < 0) {
+        oldest = each;
       }
     }
-    instructions.assigned().forEach(duties::add);
-    hasFirstCopies |= !duties.isRepairing();
-    isPrompted |= !instructions.assigned().isEmpty();
-    if (!deleted.isEmpty()) {
-      oweReport();
+    if (oldest != null && world.now() - oldest.getValue() >= CACHE_INTERVAL_NANOS) {
+      due.set(oldest.getKey());
+      oldest.setValue(world.now());
     }
-    store.discard(released, deleted, () -> endRound(lines.size()));
+    return due;
   }
 
-  private void endRound(int reportSize) {
-    Duration pause = Duration.ofNanos(DELAY_PER_COPY * reportSize);
-    node.world()
-        .after(
-            pause,
-            () -> {
-              isBusy = false;
-              if (isDenied && !isPrompted) {
-                return;
-              }
-              Duration delay =
-                  owesReport || intent != Intent.STAY
-                      ? SHORT_INTERVAL
-                      : BlobsConfig.REPORT_INTERVAL;
-              timer = node.world().after(isPrompted ? Duration.ZERO : delay, this::report);
-            });
+  private boolean isNearby(int shard) {
+    return isMember
+        && (shard == Shards.at(self().id())
+            || node.ring().leafSet().covers(Shards.collection(shard)));
+  }
+
+  private BitSet nearbyShards() {
+    BitSet nearby = new BitSet();
+    IntStream.range(0, Shards.COUNT).filter(this::isNearby).forEach(nearby::set);
+    return nearby;
+  }
+
+  @Override
+  public boolean hasReport(int shard) {
+    return shards.containsKey(shard) && shard(shard).hasReport();
+  }
+
+  @Override
+  public void acknowledged(int shard, boolean isKnown, boolean isWaiting) {
+    renewedAt.replace(shard, world.now());
+    boolean needsReport = isWaiting || isKnown != hasReport(shard);
+    if (needsReport) {
+      prompt(shard);
+    }
+    if (unasked.get(shard)) {
+      unasked.clear(shard);
+      if (needsReport) {
+        unreconciled.set(shard);
+      }
+      progressed();
+    }
+  }
+
+  /** Notes that a shard has answered a report. */
+  void reconciled(int shard) {
+    if (unreconciled.get(shard)) {
+      unreconciled.clear(shard);
+      progressed();
+    }
+  }
+
+  private void progressed() {
+    if (!hasReconciled) {
+      progressAt = world.now();
+      hasReconciled = unasked.isEmpty() && unreconciled.isEmpty();
+    }
   }
 
   void joined() {
-    answeredAt = node.world().now();
+    progressAt = world.now();
   }
 
   /**
@@ -224,7 +248,12 @@ final class CopyReporter {
    * is alone has nothing to download.
    */
   boolean awaitsFirstCopies() {
-    return hasNeighbours() && (hasReconciled ? !hasFirstCopies : isCatalogResponding());
+    noteFirstCopies();
+    return hasNeighbours() && (hasReconciled ? !hasFirstCopies : isProgressing());
+  }
+
+  private void noteFirstCopies() {
+    hasFirstCopies = hasFirstCopies || (hasReconciled && !any(each -> each.duties.isRepairing()));
   }
 
   void setLeaving(boolean isLeaving) {
@@ -240,44 +269,39 @@ final class CopyReporter {
 
   private void announce(Intent changed) {
     intent = changed;
-    reliance = Optional.empty();
-    answeredAt = node.world().now();
-    prompt();
+    owesIntent = true;
+    progressAt = world.now();
+    List.copyOf(shards.values()).forEach(ShardReporter::intentChanged);
+    tick();
   }
 
   /** Returns whether a leaving node has durable copies that another node can take over. */
   boolean awaitsHandOver() {
-    return mayBeHolder() && hasNeighbours() && reliance.map(Reliance::hasSuccessor).orElse(true);
+    return hasNeighbours() && (!hasListed || any(ShardReporter::awaitsHandOver));
   }
 
   /** Returns whether a stopping node must wait for copies that other nodes are about to make. */
   boolean awaitsCopies() {
     return intent == Intent.STOP
-        && mayBeHolder()
         && hasNeighbours()
-        && isCatalogResponding()
-        && reliance.map(latest -> latest.awaited() > 0).orElse(true);
+        && (hasListed ? any(ShardReporter::awaitsCopies) : isProgressing());
   }
 
   /** Returns false only if the catalog has just said so, or if there are no copies. */
   boolean mayHaveLastCopies() {
-    return local.map(copies -> !copies.isEmpty()).orElse(true)
-        && !(isCatalogResponding() && reliance.filter(last -> last.lastCopies() == 0).isPresent());
+    return !hasListed || any(ShardReporter::mayHaveLastCopies);
   }
 
-  private boolean mayBeHolder() {
-    return local.isEmpty()
-        || duties.size() > 0
-        || local.get().values().stream()
-            .anyMatch(copy -> copy.isDurable() && !retention.isUnlisted(copy.manifest().id()));
+  private boolean any(Predicate<ShardReporter> condition) {
+    return shards.values().stream().anyMatch(condition);
   }
 
   private boolean hasNeighbours() {
-    return node.ring().isActive() && !node.ring().leafSet().peers().isEmpty();
+    return isActive() && !node.ring().leafSet().peers().isEmpty();
   }
 
-  private boolean isCatalogResponding() {
-    return node.world().now() - answeredAt < CATALOG_TIMEOUT_NANOS;
+  private boolean isProgressing() {
+    return world.now() - progressAt < CATALOG_TIMEOUT_NANOS;
   }
 
   /** Deletes the copies of a node that has left, except those that may exist nowhere else. */
@@ -287,31 +311,48 @@ final class CopyReporter {
       return;
     }
     isErased = true;
-    List<BlobId> all = local.stream().flatMap(copies -> copies.keySet().stream()).toList();
-    List<BlobId> deleted =
-        mayHaveLastCopies()
-            ? List.of()
-            : all.stream().filter(id -> !retention.isUnlisted(id)).toList();
-    if (deleted.size() < all.size()) {
-      node.world().report(Event.of("blobs-left-behind").with("count", all.size() - deleted.size()));
+    List<BlobId> deleted = new ArrayList<>();
+    int kept = 0;
+    for (ShardReporter each : shards.values()) {
+      boolean keepsAll = each.mayHaveLastCopies();
+      for (BlobId id : each.ids()) {
+        if (keepsAll || each.retention.isUnlisted(id)) {
+          kept++;
+        } else {
+          deleted.add(id);
+        }
+      }
+    }
+    if (kept > 0) {
+      world.report(Event.of("blobs-left-behind").with("count", kept));
     }
     store.erase(deleted, done);
   }
 
   void health(HealthReport report) {
-    if (!hasReconciled) {
+    // A distant shard may count on a copy that this node has lost, until the confirmation expires.
+    boolean mayBeCountedOn = isMember && !nodes.isSmallRing() && nodes.isCurrent(startedAt);
+    long unmet = shards.values().stream().mapToLong(each -> each.duties.unmet()).sum();
+    if (!hasReconciled || mayBeCountedOn) {
       report.risk("blobs on this node have not yet been compared with their catalog");
-    } else if (duties.unmet() > 0) {
-      report.risk("blobs of which this node must still make a durable copy: " + duties.unmet());
+    } else if (unmet > 0) {
+      report.risk("blobs of which this node must still make a durable copy: " + unmet);
     }
-    retention.health(report);
+    List<BlobId> unlisted = unlisted();
+    if (!unlisted.isEmpty()) {
+      report.warning(
+          ("blobs on this node that the catalog does not list: %d, such as %s; they are deleted"
+                  + " after %d days unless pinned. To keep one, restore a backup that lists it, or"
+                  + " put the file blobs/ID.data of the data directory; to free it, delete its id")
+              .formatted(unlisted.size(), unlisted.get(0), BlobRetention.GRACE.toDays()));
+    }
   }
 
   int assignments() {
-    return duties.size();
+    return shards.values().stream().mapToInt(each -> each.duties.size()).sum();
   }
 
-  int unlisted() {
-    return retention.unlisted();
+  List<BlobId> unlisted() {
+    return shards.values().stream().flatMap(each -> each.retention.unlisted().stream()).toList();
   }
 }

@@ -3,8 +3,10 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Id;
@@ -15,16 +17,17 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /**
- * Keeps the wanted number of durable copies of every blob, during one term of the catalog's leader.
- * It changes only the holders in the catalog; nodes learn of that in the responses to their
- * reports. After a review, it wakes the requests that are held under the id of the blob.
+ * Keeps the wanted number of durable copies of a shard's blobs, during one term of its leader. It
+ * changes only the holders in the catalog; nodes learn of that in the responses to their reports.
+ * After a review, it wakes the requests that are held under the id of the blob.
  */
 final class CopySupervisor {
-  private static final Duration TICK = Duration.ofSeconds(1);
 
   /** The time to live of the candidates that a distant node has named. */
   private static final Duration CANDIDATES_LIFETIME = Duration.ofSeconds(5);
@@ -34,7 +37,8 @@ final class CopySupervisor {
   private final BlobsConfig config;
   private final CatalogTable table;
   private final NodeStates nodes;
-  private final Runnable promptSelf;
+  private final NodeReports reports;
+  private final IntConsumer promptSelf;
   private final Map<BlobId, Placement> placements = new HashMap<>();
 
   /** The responses of distant owners; empty while the request is in flight. */
@@ -43,14 +47,17 @@ final class CopySupervisor {
   /** The nodes that will be asked to report after this step, each once. */
   private final Set<Peer> toPrompt = new LinkedHashSet<>();
 
-  private boolean isTicking;
+  /** Includes the settled blobs that want only one copy, of which the health must tell. */
+  private final Set<BlobId> singles = new LinkedHashSet<>();
 
   CopySupervisor(
       LayerContext node,
       ServiceContext context,
       CatalogTable table,
       NodeStates nodes,
-      Runnable promptSelf) {
+      NodeReports reports,
+      IntConsumer promptSelf) {
+    this.reports = reports;
     this.promptSelf = promptSelf;
     this.node = node;
     this.table = table;
@@ -59,25 +66,66 @@ final class CopySupervisor {
     config = node.settings().get(BlobsConfig.class);
   }
 
-  /** Reviews all blobs once a second, for as long as there are any. */
+  /**
+   * Asks for reports, since a new leader has no confirmations. The entries of a restored catalog
+   * have no holders, so any neighbour may have their files.
+   */
   void start() {
-    if (!isTicking && !table.entries().isEmpty()) {
-      isTicking = true;
-      context.after(TICK, this::tick);
+    table.entries().keySet().forEach(this::promptHolders);
+    if (table.entries().values().stream().anyMatch(entry -> entry.holders().isEmpty())) {
+      prompt(node.ring().self());
+      node.ring().leafSet().peers().forEach(this::prompt);
     }
   }
 
-  private void tick() {
-    isTicking = false;
-    start();
-    for (Entry entry : List.copyOf(table.entries().values())) {
-      if (entry.isPublished() || !placement(entry.id()).isAbandoned()) {
-        review(entry.id());
-        promptHolders(entry.id());
-      } else if (table.remove(entry.id()).isEmpty()) {
-        removed(entry);
+  /** Reviews some unsettled blobs, which take turns. Settled blobs cost nothing. */
+  void reviewUnsettled(int maxReviews) {
+    for (BlobId id : table.unsettled().stream().limit(maxReviews).toList()) {
+      table.unsettled().remove(id);
+      table.unsettled().add(id);
+      table.get(id).ifPresent(this::supervise);
+    }
+  }
+
+  /** Unsettles the blobs of the holders that have stopped confirming their copies. */
+  void noteAbsentHolders() {
+    for (Id holder : table.holders()) {
+      if (!reports.isConfirming(holder)) {
+        table.unsettled().addAll(table.heldBy(holder));
       }
     }
+  }
+
+  private void supervise(Entry entry) {
+    BlobId id = entry.id();
+    if (entry.isPublished() || !placement(id).isAbandoned()) {
+      review(id);
+      promptHolders(id);
+      table.get(id).filter(Entry::isPublished).ifPresent(this::seekSpareCopies);
+    } else if (table.remove(id).isEmpty()) {
+      removed(entry);
+    }
+  }
+
+  /** Asks the other nodes with a copy for reports, which make them sources or holders. */
+  private void seekSpareCopies(Entry entry) {
+    if (placement(entry.id()).believedCopies(entry) == 0) {
+      for (NodeReport report : reports.listing(entry.id())) {
+        Copy copy = Objects.requireNonNull(report.copies.get(entry.id()));
+        if (copy.state().hasAllPieces() && !nodes.isGone(report.node)) {
+          prompt(report.node, entry.id());
+        }
+      }
+    }
+  }
+
+  /** Adds the blobs that lack anything to a census. */
+  void count(Census census) {
+    noteAbsentHolders();
+    for (BlobId id : table.unsettled()) {
+      table.get(id).filter(Entry::isPublished).ifPresent(entry -> census.add(entry, placement(id)));
+    }
+    singles.stream().filter(id -> !table.unsettled().contains(id)).forEach(census::addSingle);
   }
 
   Placement placement(BlobId id) {
@@ -94,14 +142,21 @@ final class CopySupervisor {
     Placement placement = placement(id);
     placement.prune(entry);
     if (placement.isSettled(entry)) {
+      table.unsettled().remove(id);
+      if (entry.copies() == 1) {
+        singles.add(id);
+      } else {
+        singles.remove(id);
+      }
       return;
     }
+    table.unsettled().add(id);
     Optional<PlacementCandidates> nearby = candidates(id);
     if (nearby.isPresent()) {
       List<Holder> planned = placement.plan(entry, nearby.get());
       if (!planned.equals(entry.holders()) && table.update(entry.withHolders(planned)).isEmpty()) {
-        promptMissing(planned, entry.holders());
-        promptMissing(entry.holders(), planned);
+        promptMissing(id, planned, entry.holders());
+        promptMissing(id, entry.holders(), planned);
       }
       context.wake(id);
     }
@@ -142,19 +197,17 @@ final class CopySupervisor {
 
   /** Forgets a blob that has left the catalog, and lets its holders free their space. */
   void removed(Entry entry) {
-    promptMissing(entry.holders(), List.of());
-    placement(entry.id()).sources(entry).forEach(this::prompt);
-    placements.remove(entry.id());
-    context.wake(entry.id());
+    BlobId id = entry.id();
+    promptMissing(id, entry.holders(), List.of());
+    placement(id).sources(entry).forEach(source -> prompt(source, id));
+    promptAllWithCopy(id);
+    placements.remove(id);
+    singles.remove(id);
+    context.wake(id);
   }
 
-  /**
-   * Asks this node and its leaves for reports. A new leader has no confirmations, and the entries
-   * of a restored catalog have no holders.
-   */
-  void promptAll() {
-    prompt(node.ring().self());
-    node.ring().leafSet().peers().forEach(this::prompt);
+  void promptAllWithCopy(BlobId id) {
+    reports.listing(id).forEach(report -> prompt(report.node, id));
   }
 
   /** Asks the holders for overdue reports. A silent one is asked only if the ring knows it. */
@@ -165,15 +218,20 @@ final class CopySupervisor {
             .leafSet()
             .find(holder.node().id())
             .or(() -> Optional.of(holder.node()).filter(any -> !placement(id).isSilent(holder)))
-            .ifPresent(this::prompt);
+            .ifPresent(peer -> prompt(peer, id));
       }
     }
   }
 
-  private void promptMissing(List<Holder> holders, List<Holder> from) {
+  private void promptMissing(BlobId id, List<Holder> holders, List<Holder> from) {
     holders.stream()
         .filter(holder -> from.stream().noneMatch(other -> other.ticket() == holder.ticket()))
-        .forEach(holder -> prompt(holder.node()));
+        .forEach(holder -> prompt(holder.node(), id));
+  }
+
+  private void prompt(Peer peer, BlobId id) {
+    reports.of(peer.id()).ifPresent(report -> report.open.add(id));
+    prompt(peer);
   }
 
   private void prompt(Peer peer) {
@@ -186,11 +244,12 @@ final class CopySupervisor {
   private void sendPrompts() {
     List<Peer> peers = List.copyOf(toPrompt);
     toPrompt.clear();
+    int shard = Shards.at(context.id());
     for (Peer peer : peers) {
       if (peer.id().equals(node.ring().self().id())) {
-        promptSelf.run();
+        promptSelf.accept(shard);
       } else {
-        context.host().world().send(peer, new BlobMessage.ReportNow());
+        context.host().world().send(peer, new BlobMessage.ReportNow(shard));
       }
     }
   }

@@ -11,25 +11,16 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.function.Consumer;
 
-/** Downloads the copies that this node must keep, and tracks the progress of its assignments. */
+/** Downloads the copies that one shard has assigned to this node, and tracks their progress. */
 final class Duties {
-  /** The maximum number of downloads that restore copies. Those of puts are not limited. */
-  private static final int MAX_REPAIRS = 4;
-
-  /** The maximum number of copies that are being synced, of which a restart has thousands. */
-  private static final int MAX_SYNCS = 4;
-
   private static final long RETRY_DELAY_NANOS = BlobsConfig.REPORT_INTERVAL.toNanos();
 
   private final World world;
@@ -41,11 +32,22 @@ final class Duties {
   /** The incomplete pinned copies that are being downloaded. */
   private final Set<BlobId> pinnedDownloads = new HashSet<>();
 
-  /** The complete copies that wait to be synced, which may mean hashing them. */
-  private final Queue<Runnable> waitingSyncs = new ArrayDeque<>();
+  private final Limits limits;
 
-  private int repairs;
-  private int syncs;
+  /**
+   * The limits that all shards of a node share. The copies of puts are not limited.
+   *
+   * @param repairs for the downloads that restore copies
+   * @param syncs for complete copies, of which a restart has thousands. A sync may hash the copy
+   * @param pins for the downloads that complete pinned copies
+   */
+  record Limits(Slots repairs, Slots syncs, Slots pins) {
+    private static final int CONCURRENCY = 4;
+
+    static Limits create() {
+      return new Limits(new Slots(CONCURRENCY), new Slots(CONCURRENCY), new Slots(CONCURRENCY));
+    }
+  }
 
   /** This node's progress on one assignment. */
   private static final class Duty {
@@ -59,7 +61,8 @@ final class Duties {
     }
   }
 
-  Duties(World world, CatalogClient catalog, LocalStore store, Runnable onProgress) {
+  Duties(World world, CatalogClient catalog, LocalStore store, Limits limits, Runnable onProgress) {
+    this.limits = limits;
 
     this.world = world;
     this.catalog = catalog;
@@ -96,6 +99,12 @@ final class Duties {
         .anyMatch(duty -> duty.state == CopyState.PARTIAL && !duty.assignment.isUrgent());
   }
 
+  /** Returns whether a download has failed, and is to be retried. */
+  boolean hasFailures() {
+    return duties.values().stream()
+        .anyMatch(duty -> duty.state == CopyState.FAILED || duty.state == CopyState.NO_SPACE);
+  }
+
   /** Starts the downloads that are due, and returns the lines of a report on all assignments. */
   List<Copy> advance(Map<BlobId, LocalCopy> local) {
     List<Copy> lines = new ArrayList<>();
@@ -120,41 +129,34 @@ final class Duties {
         duty.state == CopyState.PARTIAL
             || (duty.state != CopyState.COMPLETE
                 && world.now() - duty.endedAt >= RETRY_DELAY_NANOS);
-    int slots = whole.isPresent() || duty.assignment.isUrgent() ? 0 : 1;
-    if (duty.isFetching || !isDue || repairs + slots > MAX_REPAIRS) {
+    if (duty.isFetching || !isDue) {
       return;
     }
     duty.isFetching = true;
-    repairs += slots;
-    Consumer<Result<Boolean>> done =
+    Async<Boolean> work =
+        whole.isPresent()
+            ? done -> fetch(whole.get().manifest()).start(done)
+            : catalog.manifest(duty.assignment.id()).then(this::fetch);
+    if (duty.assignment.isUrgent()) {
+      run(duty, work, () -> {});
+    } else {
+      (whole.isPresent() ? limits.syncs() : limits.repairs()).submit(end -> run(duty, work, end));
+    }
+  }
+
+  private void run(Duty duty, Async<Boolean> work, Runnable end) {
+    if (!duty.equals(duties.get(duty.assignment.id()))) {
+      end.run();
+      return;
+    }
+    work.start(
         result -> {
-          repairs -= slots;
           duty.isFetching = false;
           duty.endedAt = world.now();
           duty.state = result.fold(stored -> CopyState.COMPLETE, Duties::stateAfter);
+          end.run();
           onProgress.run();
-        };
-    if (whole.isEmpty()) {
-      catalog.manifest(duty.assignment.id()).then(this::fetch).start(done);
-    } else if (duty.assignment.isUrgent()) {
-      fetch(whole.get().manifest()).start(done);
-    } else {
-      waitingSyncs.add(
-          () -> fetch(whole.get().manifest()).start(done.andThen(result -> syncEnded())));
-      startSync();
-    }
-  }
-
-  private void syncEnded() {
-    syncs--;
-    startSync();
-  }
-
-  private void startSync() {
-    if (syncs < MAX_SYNCS && !waitingSyncs.isEmpty()) {
-      syncs++;
-      waitingSyncs.remove().run();
-    }
+        });
   }
 
   /** Does not create a copy again that was released or deleted while the duty waited. */
@@ -171,15 +173,19 @@ final class Duties {
   /** Completes a pinned copy after a restart, or after one of its pieces has rotted. */
   void resumePinned(LocalCopy copy) {
     BlobId id = copy.manifest().id();
-    if (copy.isPinned()
-        && !copy.isComplete()
-        && !contains(id)
-        && pinnedDownloads.size() < MAX_REPAIRS
-        && pinnedDownloads.add(id)) {
-      catalog
-          .manifest(id)
-          .then(manifest -> store.fetch(manifest, false))
-          .start(result -> pinnedDownloads.remove(id));
+    if (copy.isPinned() && !copy.isComplete() && !contains(id) && pinnedDownloads.add(id)) {
+      limits
+          .pins()
+          .submit(
+              end ->
+                  catalog
+                      .manifest(id)
+                      .then(manifest -> store.fetch(manifest, false))
+                      .start(
+                          result -> {
+                            pinnedDownloads.remove(id);
+                            end.run();
+                          }));
     }
   }
 }

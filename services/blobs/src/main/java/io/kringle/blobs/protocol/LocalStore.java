@@ -4,6 +4,7 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Async;
 import io.kringle.common.Result;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,7 +15,10 @@ import java.util.function.Consumer;
  */
 public interface LocalStore {
 
-  void list(Consumer<Result<List<LocalCopy>>> done);
+  /** Returns the shards whose copies may have changed since the last call; at first, all in use. */
+  void changedShards(Consumer<Result<BitSet>> done);
+
+  void list(int shard, Consumer<Result<List<LocalCopy>>> done);
 
   void find(BlobId id, Consumer<Result<Optional<LocalCopy>>> done);
 

@@ -14,7 +14,7 @@ final class Observations {
   private final NodeStates nodes;
 
   /** The latest report of each holder, by ticket. */
-  private final Map<Long, Observation> latest = new HashMap<>();
+  private final Map<Long, Line> latest = new HashMap<>();
 
   /** A report and its time. The state is empty before a holder's first report. */
   record Observation(Optional<CopyState> state, long at) {
@@ -23,21 +23,36 @@ final class Observations {
     }
   }
 
+  /** The state of a copy, which lasts as long as the report that it stems from. */
+  private record Line(Optional<CopyState> state, Optional<NodeReport> report, long since) {}
+
   Observations(World world, NodeStates nodes) {
     this.world = world;
     this.nodes = nodes;
   }
 
   /** Records a holder's report, and returns whether its state has changed. */
-  boolean reported(long ticket, CopyState state) {
-    Observation before = latest.put(ticket, new Observation(Optional.of(state), world.now()));
-    return before == null || !before.is(state);
+  boolean reported(long ticket, CopyState state, NodeReport report) {
+    Line before =
+        latest.put(ticket, new Line(Optional.of(state), Optional.of(report), world.now()));
+    return before == null || !before.state().equals(Optional.of(state));
   }
 
   /** A holder's silence begins when this leader first looks at it. */
-  Observation of(Holder holder) {
+  private Line line(Holder holder) {
     return latest.computeIfAbsent(
-        holder.ticket(), ticket -> new Observation(Optional.empty(), world.now()));
+        holder.ticket(), ticket -> new Line(Optional.empty(), Optional.empty(), world.now()));
+  }
+
+  Observation of(Holder holder) {
+    Line line = line(holder);
+    return new Observation(
+        line.state(), line.report().map(report -> report.heardAt).orElse(line.since()));
+  }
+
+  /** Returns whether a holder has reported since a time. A heartbeat does not count. */
+  boolean hasReportedSince(Holder holder, long time) {
+    return line(holder).report().filter(report -> report.reportedAt - time >= 0).isPresent();
   }
 
   /** Forgets the reports of former holders. */
@@ -49,6 +64,7 @@ final class Observations {
   boolean isAbsent(Holder holder) {
     Observation last = of(holder);
     return (holder.isSilent() && last.state().isEmpty())
+        || line(holder).report().filter(report -> report.isDropped).isPresent()
         || !nodes.isCurrent(last.at())
         || nodes.wasUnreachableSince(holder.node(), last.at())
         || nodes.isGone(holder.node());

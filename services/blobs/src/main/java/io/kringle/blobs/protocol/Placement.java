@@ -28,6 +28,9 @@ final class Placement {
   /** The timeout for a node's report while its copy is awaited. */
   private static final long RESPONSE_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
+  /** A holder is asked for a report if its heartbeat is this old, before the heartbeat expires. */
+  private static final long OVERDUE = BlobsConfig.REPORT_INTERVAL.plusSeconds(1).toNanos();
+
   /** A put whose origin has not polled for this long is abandoned. */
   private static final long PUT_TIMEOUT = Duration.ofSeconds(20).toNanos();
 
@@ -62,8 +65,8 @@ final class Placement {
   }
 
   /** Records a holder's report, and returns whether its state has changed. */
-  boolean reported(long ticket, CopyState state) {
-    return observations.reported(ticket, state);
+  boolean reported(long ticket, CopyState state, NodeReport report) {
+    return observations.reported(ticket, state, report);
   }
 
   void foundSource(Peer node) {
@@ -198,7 +201,7 @@ final class Placement {
   boolean isStored(Entry entry, int copies) {
     return entry.holders().stream()
             .filter(observations::isConfirmed)
-            .filter(holder -> observations.of(holder).at() - putStartedAt >= 0)
+            .filter(holder -> observations.hasReportedSince(holder, putStartedAt))
             .count()
         >= required(copies);
   }
@@ -265,7 +268,7 @@ final class Placement {
   /** Returns whether the leader is waiting for a report of this holder. */
   boolean awaitsReport(Holder holder) {
     return !observations.isConfirmed(holder)
-        || age(observations.of(holder)) > BlobsConfig.REPORT_INTERVAL.toNanos()
+        || age(observations.of(holder)) > OVERDUE
         || isPutting();
   }
 

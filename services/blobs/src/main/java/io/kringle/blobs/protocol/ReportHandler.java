@@ -5,29 +5,32 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.blobs.messages.BlobMessage.Instructions;
 import io.kringle.blobs.messages.BlobMessage.Intent;
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.BlobMessage.Reliance;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
 import io.kringle.common.BoundedMap;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares the reports of nodes with the catalog, during one term of its leader. A report lists all
- * copies of a node, so it also shows which ones the node has lost.
+ * Compares the reports of nodes with one shard of the catalog, during one term of its leader. It
+ * looks only at the blobs that have changed on either side, and at those on which they differ.
  */
 final class ReportHandler {
   private final CatalogTable table;
   private final CopySupervisor supervisor;
   private final NodeStates nodes;
+  private final NodeReports reports;
+  private final CollectionView items;
 
   /**
    * The blobs whose first put began in this term, and has not succeeded. An invisible entry of an
@@ -35,10 +38,14 @@ final class ReportHandler {
    */
   private final Set<BlobId> neverPublished = BoundedMap.newSet(CatalogItem.MAX_BLOBS);
 
-  /** The blobs that nodes have reported, and that had no entry then. */
-  private final Set<BlobId> unlisted = BoundedMap.newSet(BlobMessage.MAX_REPORTED);
-
-  ReportHandler(CatalogTable table, CopySupervisor supervisor, NodeStates nodes) {
+  ReportHandler(
+      CatalogTable table,
+      CopySupervisor supervisor,
+      NodeStates nodes,
+      NodeReports reports,
+      CollectionView items) {
+    this.reports = reports;
+    this.items = items;
     this.table = table;
     this.supervisor = supervisor;
     this.nodes = nodes;
@@ -52,93 +59,124 @@ final class ReportHandler {
     neverPublished.remove(id);
   }
 
-  void deleted(BlobId id) {
-    unlisted.remove(id);
+  /** Returns whether some node has a copy of a blob that has neither an entry nor a tombstone. */
+  boolean isUnlisted(BlobId id) {
+    return table.get(id).isEmpty()
+        && reports.listing(id).stream()
+            .anyMatch(
+                report ->
+                    Optional.ofNullable(report.copies.get(id))
+                        .filter(copy -> isUnlisted(report.node, copy))
+                        .isPresent());
   }
 
-  /** Returns the id if some node has a copy of that blob, but the catalog has no entry. */
-  Optional<BlobId> unlisted(String blob) {
-    return Optional.of(blob)
-        .filter(BlobId::isValid)
-        .map(BlobId::new)
-        .filter(id -> unlisted.contains(id) && table.get(id).isEmpty());
+  private boolean isUnlisted(Peer sender, Copy copy) {
+    Notice.Kind kind = judgeWithoutEntry(sender, copy);
+    return kind == Notice.Kind.UNLISTED
+        || (kind == Notice.Kind.PUT_FAILED && copy.ticket() == Copy.UNKNOWN_TICKET);
   }
 
   /** Takes in a node's report, and returns how the node's copies differ from the catalog. */
-  BlobMessage.Instructions onReport(BlobMessage.Report report) {
+  Instructions onReport(Report report) {
     Peer sender = report.node();
     nodes.reported(sender, report.intent());
-    Map<BlobId, Copy> copies = new LinkedHashMap<>();
-    report.copies().forEach(copy -> copies.put(copy.id(), copy));
-    table.noteFreed(sender.id(), copies.keySet());
+    NodeReport sum = reports.apply(report).orElse(null);
+    if (sum == null) {
+      return new Instructions(
+          false, reports.token(), List.of(), List.of(), new Reliance(0, 0, true));
+    }
+    table.noteFreed(sender.id(), sum.copies.keySet());
+    if (report.isFull() || report.intent() != Intent.STAY) {
+      sum.open.addAll(sum.copies.keySet());
+      sum.open.addAll(table.heldBy(sender.id()));
+    }
     List<Assignment> assigned = new ArrayList<>();
-    List<Entry> concerned =
-        table.entries().values().stream()
-            .filter(entry -> copies.containsKey(entry.id()) || holder(entry, sender).isPresent())
-            .toList();
-    for (Entry before : concerned) {
-      BlobId id = before.id();
-      Optional<Copy> copy = Optional.ofNullable(copies.get(id));
-      // The review of one blob may move a name, and so change the entry of another.
-      table.get(id).ifPresent(entry -> observe(entry, sender, copy));
-      if (copies.isEmpty() && !sender.isClient()) {
-        // A new member must learn of its copies in the first response, or it would become ready.
-        supervisor.review(id);
-      }
-      table
-          .get(id)
-          .flatMap(entry -> holder(entry, sender))
-          .filter(holder -> holder.ticket() != copy.map(Copy::ticket).orElse(0L))
-          .filter(holder -> assigned.size() < BlobMessage.MAX_ASSIGNMENTS)
-          .map(holder -> new Assignment(id, holder.ticket(), supervisor.placement(id).isPutting()))
-          .ifPresent(assigned::add);
-    }
     List<Notice> notices = new ArrayList<>();
-    for (Copy copy : copies.values()) {
-      judge(sender, copy).ifPresent(kind -> notices.add(new Notice(copy.id(), kind)));
+    for (BlobId id : List.copyOf(sum.open)) {
+      if (compare(id, sum, assigned, notices)) {
+        sum.open.remove(id);
+      }
     }
-    return new BlobMessage.Instructions(assigned, notices, reliance(report));
+    Reliance reliance = reliance(report.intent(), sum);
+    if (!isWorthKeeping(sum, notices)) {
+      reports.drop(sum);
+    }
+    return new Instructions(true, reports.token(), assigned, notices, reliance);
   }
 
-  private void observe(Entry entry, Peer sender, Optional<Copy> copy) {
-    Optional<Holder> holder = holder(entry, sender);
+  /** A node whose report is not kept sends a full one after each heartbeat. */
+  private boolean isWorthKeeping(NodeReport sum, List<Notice> notices) {
+    if (!table.heldBy(sum.node.id()).isEmpty()) {
+      return true;
+    }
+    // Otherwise a client could fill the memory with ids that it has made up.
+    boolean isInvented =
+        sum.node.isClient() && notices.stream().anyMatch(each -> table.get(each.id()).isEmpty());
+    return !sum.copies.isEmpty() && !isInvented && items.memoryRefusal().isEmpty();
+  }
+
+  /** Adds the instructions for one blob, and returns whether the node and the catalog agree. */
+  private boolean compare(
+      BlobId id, NodeReport sum, List<Assignment> assigned, List<Notice> notices) {
+    Optional<Copy> copy = Optional.ofNullable(sum.copies.get(id));
+    boolean isRecorded = table.get(id).map(entry -> observe(entry, sum, copy)).orElse(true);
+    if (sum.copies.isEmpty() && !sum.node.isClient()) {
+      // A new member must learn of its copies in the first response, or it would become ready.
+      supervisor.review(id);
+    }
+    Optional<Holder> holder = table.get(id).flatMap(entry -> holder(entry, sum.node));
+    boolean hasItsTicket =
+        holder.map(Holder::ticket).orElse(0L).equals(copy.map(Copy::ticket).orElse(0L));
+    if (holder.isPresent() && !hasItsTicket && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
+      assigned.add(new Assignment(id, holder.get().ticket(), supervisor.placement(id).isPutting()));
+    }
+    Optional<Notice.Kind> notice = copy.flatMap(each -> judge(sum.node, each));
+    notice.ifPresent(kind -> notices.add(new Notice(id, kind)));
+    return isRecorded && hasItsTicket && notice.isEmpty();
+  }
+
+  /** Returns false if the entry does not yet show the holder as it is now. */
+  private boolean observe(Entry entry, NodeReport sum, Optional<Copy> copy) {
+    Optional<Holder> holder = holder(entry, sum.node);
     boolean isChanged =
         holder.isPresent()
-            ? observeHolder(entry, holder.get(), sender, copy)
-            : copy.isPresent() && observeOther(entry, sender, copy.get());
-    if (isChanged || (copy.isPresent() && !nodes.stays(sender))) {
+            ? observeHolder(entry, holder.get(), sum, copy)
+            : copy.isPresent() && observeOther(entry, sum, copy.get());
+    if (isChanged || (copy.isPresent() && !nodes.stays(sum.node))) {
       supervisor.review(entry.id());
     }
+    return table.get(entry.id()).flatMap(now -> holder(now, sum.node)).stream()
+        .allMatch(now -> now.node().equals(sum.node));
   }
 
-  private boolean observeHolder(Entry entry, Holder holder, Peer sender, Optional<Copy> copy) {
+  private boolean observeHolder(Entry entry, Holder holder, NodeReport sum, Optional<Copy> copy) {
     Placement placement = supervisor.placement(entry.id());
+    Peer sender = sum.node;
     if (copy.isEmpty() && holder.wasComplete()) {
       // The node has lost its copy, and starts again like any new holder.
-      placement.reported(holder.ticket(), CopyState.PARTIAL);
-      return replace(entry, holder, placement.newHolder(sender, false));
+      placement.reported(holder.ticket(), CopyState.PARTIAL, sum);
+      replace(entry, holder, placement.newHolder(sender, false));
+      return true;
     }
     if (!holder.node().equals(sender)) {
       replace(entry, holder, new Holder(sender, holder.ticket(), holder.wasComplete(), false));
     }
-    if (copy.isEmpty()) {
-      return false;
-    }
-    CopyState state = copy.get().state();
-    if (copy.get().ticket() != holder.ticket()) {
+    CopyState state = copy.map(Copy::state).orElse(CopyState.PARTIAL);
+    if (copy.map(Copy::ticket).orElse(0L) != holder.ticket()) {
       state = state.hasAllPieces() ? CopyState.SYNCING : CopyState.PARTIAL;
     }
-    return placement.reported(holder.ticket(), state) || placement.isPutting();
+    return placement.reported(holder.ticket(), state, sum) || placement.isPutting();
   }
 
-  private boolean replace(Entry entry, Holder before, Holder after) {
+  private void replace(Entry entry, Holder before, Holder after) {
     List<Holder> holders = new ArrayList<>(entry.holders());
     holders.set(holders.indexOf(before), after);
-    return table.update(entry.withHolders(holders)).isEmpty();
+    table.update(entry.withHolders(holders));
   }
 
   /** Adopts a durable copy of a blob that has too few, and a cached copy if it is the last. */
-  private boolean observeOther(Entry entry, Peer sender, Copy copy) {
+  private boolean observeOther(Entry entry, NodeReport sum, Copy copy) {
+    Peer sender = sum.node;
     if (!copy.state().hasAllPieces()) {
       return false;
     }
@@ -154,7 +192,7 @@ final class ReportHandler {
       return false;
     }
     Holder adopted = placement.newHolder(sender, true);
-    placement.reported(adopted.ticket(), CopyState.SYNCING);
+    placement.reported(adopted.ticket(), CopyState.SYNCING, sum);
     List<Holder> holders = new ArrayList<>(entry.holders());
     holders.add(adopted);
     return table.update(entry.withHolders(holders)).isEmpty();
@@ -185,25 +223,18 @@ final class ReportHandler {
         .isPresent()) {
       return Notice.Kind.DELETED;
     }
-    if (neverPublished.contains(copy.id())) {
-      if (copy.ticket() == Copy.UNKNOWN_TICKET) {
-        unlisted.add(copy.id());
-      }
-      return Notice.Kind.PUT_FAILED;
-    }
-    unlisted.add(copy.id());
-    return Notice.Kind.UNLISTED;
+    return neverPublished.contains(copy.id()) ? Notice.Kind.PUT_FAILED : Notice.Kind.UNLISTED;
   }
 
-  private Reliance reliance(BlobMessage.Report report) {
+  private Reliance reliance(Intent intent, NodeReport sum) {
     int lastCopies = 0;
     int awaited = 0;
-    for (Copy copy : report.intent() == Intent.STAY ? List.<Copy>of() : report.copies()) {
+    for (Copy copy : intent == Intent.STAY ? List.<Copy>of() : sum.copies.values()) {
       Optional<Entry> entry = table.get(copy.id()).filter(Entry::isPublished);
       if (entry.isEmpty()) {
         continue;
       }
-      boolean isHolder = holder(entry.get(), report.node()).filter(Holder::wasComplete).isPresent();
+      boolean isHolder = holder(entry.get(), sum.node).filter(Holder::wasComplete).isPresent();
       Placement placement = supervisor.placement(copy.id());
       if ((isHolder || copy.state().hasAllPieces())
           && placement.confirmedCopies(entry.get()) == 0) {

@@ -11,6 +11,7 @@ import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +24,13 @@ import java.util.stream.Stream;
 record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
 
   @Override
-  public void list(Consumer<Result<List<LocalCopy>>> done) {
-    deliver(engine.list(), done);
+  public void changedShards(Consumer<Result<BitSet>> done) {
+    deliver(engine.changedShards(), done);
+  }
+
+  @Override
+  public void list(int shard, Consumer<Result<List<LocalCopy>>> done) {
+    deliver(engine.list(shard), done);
   }
 
   @Override

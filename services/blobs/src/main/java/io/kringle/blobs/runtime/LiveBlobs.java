@@ -14,7 +14,6 @@ import io.kringle.MemberList;
 import io.kringle.RingMember;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.BlobsLayer;
@@ -150,7 +149,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
     var unused =
         calls.read(
             stack -> {
-              stack.layer(BlobsLayer.class).prompt();
+              stack.layer(BlobsLayer.class).reportChanges();
               return true;
             });
   }
@@ -276,8 +275,8 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
             throw new IllegalArgumentException("the cursor is not that of a page of blobs");
           }
           Optional<BlobId> after = Optional.of(cursor).filter(BlobId::isValid).map(BlobId::new);
-          BlobMessage.ListBlobs query = new BlobMessage.ListBlobs(after, limit);
-          return ask(layer -> layer.catalog().list(query));
+          Ranges.within("the page size", limit, 1, MAX_PAGE_SIZE);
+          return ask(layer -> layer.catalog().list(after, limit));
         });
   }
 

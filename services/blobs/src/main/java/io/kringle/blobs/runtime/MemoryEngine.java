@@ -4,9 +4,11 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.blobs.runtime.net.BlobEngine.Upload;
 import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * An engine for simulated nodes. It keeps no bytes: the name of the file that is put stands for the
@@ -43,9 +47,12 @@ public final class MemoryEngine implements BlobEngine {
   private final Function<String, Optional<Disk>> reachableDisks;
   private final List<BlobId> uploads = new ArrayList<>();
 
+  /** The latest result of {@link #list} for each shard. */
+  private final Map<Integer, List<LocalCopy>> seen = new TreeMap<>();
+
   /** The files of a node, which outlive a crash. */
   public static final class Disk {
-    final Map<BlobId, Stored> files = new TreeMap<>();
+    final NavigableMap<BlobId, Stored> files = new TreeMap<>();
     boolean isFull;
 
     /** Returns whether the disk has a complete copy. */
@@ -208,9 +215,27 @@ public final class MemoryEngine implements BlobEngine {
   }
 
   @Override
-  public CompletionStage<List<LocalCopy>> list() {
-    return CompletableFuture.completedFuture(
-        disk.files.values().stream().map(Stored::snapshot).toList());
+  public CompletionStage<BitSet> changedShards() {
+    // Tests change the disk directly, so the changes are found by comparison.
+    Map<Integer, List<LocalCopy>> now = new TreeMap<>();
+    disk.files.forEach(
+        (id, file) ->
+            now.computeIfAbsent(Shards.of(id), shard -> new ArrayList<>()).add(file.snapshot()));
+    BitSet changed = new BitSet();
+    Stream.concat(now.keySet().stream(), seen.keySet().stream())
+        .filter(
+            shard ->
+                !now.getOrDefault(shard, List.of()).equals(seen.getOrDefault(shard, List.of())))
+        .forEach(changed::set);
+    return CompletableFuture.completedFuture(changed);
+  }
+
+  @Override
+  public CompletionStage<List<LocalCopy>> list(int shard) {
+    List<LocalCopy> copies =
+        Shards.select(disk.files, shard).stream().map(Stored::snapshot).toList();
+    seen.put(shard, copies);
+    return CompletableFuture.completedFuture(copies);
   }
 
   @Override

@@ -67,7 +67,7 @@ class CatalogClientTest {
         ReplicatedService.of(CollectionKind.BLOBS, context -> new ServiceState() {})
             .start(new ServiceHost(world, null, null, catalog))
             .client();
-    return new CatalogClient(client, () -> null);
+    return new CatalogClient(client, () -> null, world);
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -3,19 +3,21 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Pending;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 class CatalogServiceContractTest extends ServiceContract<Pending> {
   private static final Manifest BLOB = Manifest.of(1, new byte[Manifest.HASH_BYTES]);
 
   @Override
   protected Id collection() {
-    return CatalogTable.COLLECTION;
+    return Shards.collection(Shards.of(BLOB.id()));
   }
 
   @Override
@@ -26,12 +28,16 @@ class CatalogServiceContractTest extends ServiceContract<Pending> {
   /** The first entry expires during the outage, so only another put has a visible effect. */
   @Override
   protected LeaderRequest<?> cleanup(Peer sender, Pending response) {
-    return begin(sender, Manifest.of(2, new byte[Manifest.HASH_BYTES]));
+    return IntStream.range(2, 16_000)
+        .mapToObj(length -> Manifest.of(length, new byte[Manifest.HASH_BYTES]))
+        .filter(other -> Shards.of(other.id()) == Shards.of(BLOB.id()))
+        .map(other -> begin(sender, other))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static LeaderRequest<Pending> begin(Peer sender, Manifest blob) {
-    BlobMessage.Put put =
-        new BlobMessage.Put(sender, blob.id(), 1, Optional.empty(), Optional.empty());
+    BlobMessage.Put put = new BlobMessage.Put(sender, blob.id(), 1, Optional.empty());
     return new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1);
   }
 }

@@ -56,12 +56,12 @@ class BlobCatalogTest extends BlobRing {
   @Test
   void aPutWhoseOriginDiesIsNeverVisibleAndLeavesNothing() {
     start(5, 3);
-    int origin = (catalogLeader() + 1) % 5;
+    int origin = (catalogLeader("a") + 1) % 5;
     var unused = at(origin).put(Path.of("a"));
     run(1);
     ring.crash(origin);
     assertThat(nodes(node -> !disk(node).files.isEmpty())).hasSizeGreaterThan(1);
-    assertThat(get(at(catalogLeader()).list("", 10)).blobs()).isEmpty();
+    assertThat(get(at((origin + 1) % 5).list("", 10)).blobs()).isEmpty();
 
     ring.restart(origin);
     ring.await(this::areAllDisksEmpty, LIMIT);

@@ -43,7 +43,8 @@ class BlobDurabilityTest extends BlobRing {
         () -> wanted.keySet().stream().allMatch(id -> holders(id).size() == wanted.get(id));
     for (int round = 0; round < 4; round++) {
       List<Integer> up = nodes(ring::isUp);
-      int victim = random.nextBoolean() ? catalogLeader() : up.get(random.nextInt(up.size()));
+      int victim =
+          random.nextBoolean() ? catalogLeader("blob" + round) : up.get(random.nextInt(up.size()));
       int fault = (int) (seed + round) % 4;
       List<Integer> lost = fault < 2 ? List.of(victim) : List.of();
       switch (fault) {
@@ -79,7 +80,7 @@ class BlobDurabilityTest extends BlobRing {
     }
     run(5);
     assertThat(isSafe()).isTrue();
-    wanted.keySet().forEach(id -> get(at(catalogLeader()).delete(id.hex())));
+    wanted.keySet().forEach(id -> get(at(nodes(ring::isUp).get(0)).delete(id.hex())));
     ring.await(() -> nodes(n -> ring.isUp(n) && !disk(n).files.isEmpty()).isEmpty(), LIMIT);
   }
 
@@ -145,7 +146,7 @@ class BlobDurabilityTest extends BlobRing {
   @Test
   void aPutOutlastsTheCrashOfTheCatalogsLeader() {
     start(5, 9);
-    int leader = catalogLeader();
+    int leader = catalogLeader("a");
     KringleFuture<BlobInfo> put = at((leader + 1) % 5).put(Path.of("a"));
     run(1);
     ring.crash(leader);

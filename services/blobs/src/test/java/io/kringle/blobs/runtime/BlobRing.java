@@ -9,8 +9,11 @@ import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.blobs.runtime.disk.Purpose;
+import io.kringle.node.NodeStack;
+import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.nio.file.Path;
@@ -98,9 +101,23 @@ abstract class BlobRing {
     return nodes(node -> !disk(node).files.isEmpty()).isEmpty();
   }
 
-  int catalogLeader() {
-    int any = nodes(ring::isUp).get(0);
-    return ids.indexOf(get(ring.node(any).locate("blobs")).replica().leader().orElseThrow());
+  /** Returns the leader of the shard of the blob with some content. */
+  int catalogLeader(String content) {
+    return shardLeader(Shards.of(MemoryEngine.manifest(content).id()));
+  }
+
+  int shardLeader(int shard) {
+    Id collection = Shards.collection(shard);
+    return nodes(
+            node ->
+                ring.isUp(node)
+                    && inStep(node, stack -> stack.services().collections().term(collection))
+                        .isPresent())
+        .get(0);
+  }
+
+  <T> T inStep(int node, Function<NodeStack, T> action) {
+    return get(((LiveBlobs) at(node)).calls.read(stack -> action.apply((NodeStack) stack)));
   }
 
   List<String> warnings() {

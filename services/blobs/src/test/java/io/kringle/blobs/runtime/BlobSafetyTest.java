@@ -46,7 +46,7 @@ class BlobSafetyTest extends BlobRing {
   void aDeadHolderIsARiskUntilItIsReplacedAlsoForANewLeader() {
     start(5, 3);
     BlobId id = put(0, "a", BlobOptions.DEFAULT.copies(4));
-    int leader = catalogLeader();
+    int leader = catalogLeader("a");
     ring.crash(holders(id).contains(leader) ? leader : holders(id).get(0));
     run(4);
 
@@ -92,12 +92,12 @@ class BlobSafetyTest extends BlobRing {
     start(4, 7);
     BlobOptions four = BlobOptions.DEFAULT.copies(4);
     BlobId before = put(0, "a", four);
-    int node = (catalogLeader() + 1) % 4;
+    int node = (catalogLeader("a") + 1) % 4;
     get(at(node).pin(before.hex()));
     get(ring.leave(node));
     assertThat(disk(node).files).isEmpty();
     run(20);
-    assertThat(get(at(catalogLeader()).put(Path.of("b"), four)).copies()).isEqualTo(3);
+    assertThat(get(at((node + 1) % 4).put(Path.of("b"), four)).copies()).isEqualTo(3);
 
     ring.loseDisk(node);
     ring.restart(node);

@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.BlobOptions;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.NameState;
 import io.kringle.blobs.messages.BlobMessage.Put;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.node.NodeStack;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DelayedDuplicatesTest extends BlobRing {
-  private static final Id CATALOG = CollectionKind.BLOBS.collection("blobs");
 
   private int sender;
   private BlobId blob;
@@ -30,15 +30,15 @@ class DelayedDuplicatesTest extends BlobRing {
   @BeforeEach
   void storeBlob() {
     start(5, 1);
-    sender = (catalogLeader() + 1) % 5;
+    sender =
+        nodes(node -> node != catalogLeader("a") && node != shardLeader(Shards.of("model"))).get(0);
     blob = put(sender, "a");
     put =
         new Put(
             get(calls().read(stack -> ((NodeStack) stack).ring().self())),
             blob,
             1,
-            Optional.of("model"),
-            Optional.empty());
+            Optional.of("model"));
   }
 
   @Test
@@ -48,7 +48,7 @@ class DelayedDuplicatesTest extends BlobRing {
     send(begin);
     run(3);
     assertThat(send(new BlobMessage.Publish(put))).isInstanceOf(BlobMessage.Found.class);
-    get(at(sender).delete("model"));
+    get(at(sender).delete(blob.hex()));
 
     send(begin);
     run(3);
@@ -61,26 +61,26 @@ class DelayedDuplicatesTest extends BlobRing {
 
   @Test
   void aNameDoesNotMoveAgainUnderANewLeader() {
-    Message move =
-        new BlobMessage.MoveName(put.origin(), "model", Optional.empty(), Optional.of(blob));
+    Message move = new NameBlob(put.origin(), 7, blob, "model", true, Optional.empty());
     send(move);
-    assertThat(send(new BlobMessage.Publish(put))).isInstanceOf(BlobMessage.Found.class);
-    get(at(sender).compareAndSetName("model", Optional.of(blob.hex()), Optional.empty()));
-    ring.crash(catalogLeader());
+    assertThat(
+            get(at(sender).compareAndSetName("model", Optional.of(blob.hex()), Optional.empty())))
+        .isTrue();
+    ring.crash(shardLeader(Shards.of("model")));
     run(15);
 
-    send(move);
-    send(new BlobMessage.Publish(put));
+    assertThat(send(move)).isEqualTo(new NameState(true, Optional.empty()));
 
+    assertThat(get(at(sender).info(blob.hex())).names()).isEmpty();
     assertThat(get(at(sender).resolve("model"))).isEmpty();
   }
 
   @Test
   void aDeletionSparesALaterPut() {
-    send(new BlobMessage.Delete(blob.hex()));
+    send(new BlobMessage.Delete(blob));
     put(sender, "a", BlobOptions.DEFAULT.name("model"));
 
-    send(new BlobMessage.Delete(blob.hex()));
+    send(new BlobMessage.Delete(blob));
 
     assertThat(get(at(sender).resolve("model"))).contains(blob.hex());
   }
@@ -98,7 +98,7 @@ class DelayedDuplicatesTest extends BlobRing {
                 ((NodeStack) stack)
                     .services()
                     .collections()
-                    .command(CATALOG, id, request, LIMIT, done));
+                    .command(Shards.collection(Shards.of(blob)), id, request, LIMIT, done));
   }
 
   private CallQueue calls() {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.node.NodeStack;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.ring.Id;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SuspendedCatalogTest extends BlobRing {
-  private static final Id CATALOG = CollectionKind.BLOBS.collection("blobs");
+  private static final Id CATALOG = Shards.collection(Shards.of(MemoryEngine.manifest("a").id()));
 
   @Test
   void aSuspendedCatalogIsNotTakenForAnEmptyOne() {
@@ -31,7 +31,7 @@ class SuspendedCatalogTest extends BlobRing {
             .startIn(simulation);
     run(5);
     BlobId id = put(0, "a");
-    int leader = catalogLeader();
+    int leader = catalogLeader("a");
     Item garbage = new Item(CatalogItem.Entry.PREFIX + "0", Bytes.of(new byte[] {-1}));
     Change change = new Change(List.of(garbage), List.of());
     get(
@@ -51,7 +51,7 @@ class SuspendedCatalogTest extends BlobRing {
 
     assertThat(holders(id)).containsExactly(0, 1, 2);
     assertThat(warnings()).as("unlisted copies").isEmpty();
-    assertThat(risks()).anyMatch(risk -> risk.contains("their catalog is suspended"));
+    assertThat(risks()).anyMatch(risk -> risk.contains("of their catalog is suspended"));
     assertFails(UNAVAILABLE, at(0).info(id.hex()));
   }
 }

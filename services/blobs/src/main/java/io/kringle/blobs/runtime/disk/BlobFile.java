@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -60,13 +61,18 @@ public final class BlobFile {
   /** Keeps a file with a time in the future from being verified again and again. */
   private long checkedModification;
 
-  /** The shared state of all files. {@code useClock} orders uses, and is ahead of file times. */
+  /**
+   * The shared state of all files.
+   *
+   * @param useClock orders uses, and is ahead of file times
+   * @param changed learns of a file whose marks have changed, or whose last hold has ended
+   */
   record Context(
       BlobDirectory directory,
       DiskSpace space,
       AtomicLong useClock,
       BiConsumer<BlobFile, BitSet> piecesLost,
-      Runnable evictable) {}
+      Consumer<BlobFile> changed) {}
 
   BlobFile(Manifest manifest, Context context) {
     this.manifest = manifest;
@@ -168,7 +174,7 @@ public final class BlobFile {
       set(indexOf(reason), keep);
       FileIo.sync(state.path());
     }
-    context.evictable().run();
+    context.changed().accept(this);
   }
 
   /** Syncs a complete copy, and returns {@link #isSynced}: false if a piece is missing. Blocks. */
@@ -408,7 +414,7 @@ public final class BlobFile {
         }
         reservation.close();
       }
-      context.evictable().run();
+      context.changed().accept(BlobFile.this);
     }
   }
 

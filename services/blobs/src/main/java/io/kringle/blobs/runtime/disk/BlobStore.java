@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +43,12 @@ public final class BlobStore implements AutoCloseable {
 
   /** Changed only under the monitor, which is held while files are created or deleted. */
   private final NavigableMap<BlobId, BlobFile> files = new ConcurrentSkipListMap<>();
+
+  /** Includes every copy that is cached, so that eviction need not look at the others. */
+  private final Set<BlobFile> cached = ConcurrentHashMap.newKeySet();
+
+  /** Guarded by its own monitor. */
+  private final BitSet changedShards = new BitSet();
 
   private final long cacheBytes;
   private final Listener listener;
@@ -90,7 +97,7 @@ public final class BlobStore implements AutoCloseable {
             () -> usableBytes.applyAsLong(directory.path()), storeReserveBytes, this::makeRoom);
     AtomicLong useClock = new AtomicLong(Long.MAX_VALUE / 2);
     this.context =
-        new BlobFile.Context(directory, space, useClock, this::piecesLost, this::trimLater);
+        new BlobFile.Context(directory, space, useClock, this::piecesLost, this::changed);
   }
 
   /**
@@ -131,6 +138,8 @@ public final class BlobStore implements AutoCloseable {
 
   private void add(BlobFile file) {
     files.put(file.manifest().id(), file);
+    cached.add(file);
+    noteChange(file);
     if (!scrubbing) {
       scrubbing = true;
       scrubAfter(Scrubber.PAUSE_BETWEEN_PASSES);
@@ -236,6 +245,11 @@ public final class BlobStore implements AutoCloseable {
     return List.copyOf(files.values());
   }
 
+  /** Returns the copies in one shard of the catalog, without blocking. */
+  public List<BlobFile> list(int shard) {
+    return Shards.select(files, shard);
+  }
+
   /** Returns the current totals, without blocking. */
   public Usage usage() {
     List<BlobFile> all = list();
@@ -268,6 +282,8 @@ public final class BlobStore implements AutoCloseable {
       return false;
     }
     files.remove(id);
+    cached.remove(file);
+    noteChange(file);
     if (!file.isCache()) {
       LOG.info("deleting the durable or pinned copy {}", file.data());
     }
@@ -281,7 +297,7 @@ public final class BlobStore implements AutoCloseable {
   }
 
   private Stream<BlobFile> evictable() {
-    return files.values().stream().filter(BlobFile::isEvictable);
+    return cached.stream().filter(file -> file.exists() && file.isEvictable());
   }
 
   private boolean evictOldest(long bytes) {
@@ -307,6 +323,27 @@ public final class BlobStore implements AutoCloseable {
     return evicted;
   }
 
+  private void changed(BlobFile file) {
+    cached.add(file);
+    noteChange(file);
+    trimLater();
+  }
+
+  private void noteChange(BlobFile file) {
+    synchronized (changedShards) {
+      changedShards.set(Shards.of(file.manifest().id()));
+    }
+  }
+
+  /** Returns the shards of the catalog whose copies may have changed since the previous call. */
+  public BitSet takeChangedShards() {
+    synchronized (changedShards) {
+      BitSet taken = (BitSet) changedShards.clone();
+      changedShards.clear();
+      return taken;
+    }
+  }
+
   private void trimLater() {
     if (!trimQueued.getAndSet(true)) {
       background.execute(this::trim);
@@ -316,11 +353,20 @@ public final class BlobStore implements AutoCloseable {
   /** Enforces the quota. A copy that is held counts with the pieces that it awaits. */
   synchronized void trim() {
     trimQueued.set(false);
-    long used =
-        files.values().stream().filter(BlobFile::isCache).mapToLong(BlobFile::expectedBytes).sum();
+    for (BlobFile file : List.copyOf(cached)) {
+      // The copy may become cache between the first check and the removal.
+      if (!isCached(file) && cached.remove(file) && isCached(file)) {
+        cached.add(file);
+      }
+    }
+    long used = cached.stream().mapToLong(BlobFile::expectedBytes).sum();
     if (used > cacheBytes) {
       evictOldest(used - cacheBytes);
     }
+  }
+
+  private static boolean isCached(BlobFile file) {
+    return file.exists() && file.isCache();
   }
 
   /** Fails with {@code NO_SPACE} if this node would evict a blob as soon as it has arrived. */
@@ -350,6 +396,7 @@ public final class BlobStore implements AutoCloseable {
         pieces.cardinality(),
         file.data(),
         pieces.nextSetBit(0));
+    noteChange(file);
     pieces.stream().forEach(piece -> listener.pieceLost(file, piece));
     if (!file.isCache()) {
       listener.damaged();
@@ -397,6 +444,7 @@ public final class BlobStore implements AutoCloseable {
     background.shutdownNow();
     files.values().forEach(file -> file.retire(FileIo.closed(), () -> true));
     files.clear();
+    cached.clear();
     context.directory().close();
   }
 }

@@ -15,9 +15,13 @@ final class Scrubber {
 
   static final Duration ATTRIBUTE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
+  /** Bounds the cost of a check, so that many copies take turns instead. */
+  private static final int MAX_FILES_PER_CHECK = 1_000;
+
   private final NavigableMap<BlobId, BlobFile> files;
   private @Nullable BlobFile current;
   private int piece;
+  private @Nullable BlobId nextToCheck;
 
   Scrubber(NavigableMap<BlobId, BlobFile> files) {
     this.files = files;
@@ -25,7 +29,14 @@ final class Scrubber {
 
   /** Finds removed and rewritten files, which a pass over all pieces might reach only in hours. */
   void checkAttributes() {
-    for (BlobFile file : files.values()) {
+    Map<BlobId, BlobFile> due = nextToCheck == null ? files : files.tailMap(nextToCheck);
+    nextToCheck = null;
+    int checked = 0;
+    for (BlobFile file : due.values()) {
+      if (checked++ == MAX_FILES_PER_CHECK) {
+        nextToCheck = file.manifest().id();
+        return;
+      }
       if (file.isCache() || !file.isComplete()) {
         continue;
       }

@@ -7,6 +7,7 @@ import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.node.spi.MetricsSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -67,10 +68,14 @@ public interface BlobEngine {
   CompletionStage<Void> erase(List<BlobId> ids);
 
   /**
-   * Lists all copies, including those of earlier runs. Called when the node starts and then
+   * Returns the shards of the catalog in which a copy may have changed since the previous call. The
+   * first call includes the copies of earlier runs. Called when the node starts and then
    * periodically, so it must create no directory or thread on a node without blobs.
    */
-  CompletionStage<List<LocalCopy>> list();
+  CompletionStage<BitSet> changedShards();
+
+  /** Lists the copies of the blobs in one shard of the catalog. */
+  CompletionStage<List<LocalCopy>> list(int shard);
 
   /** Returns one element of {@link #list}. */
   CompletionStage<Optional<LocalCopy>> find(BlobId id);

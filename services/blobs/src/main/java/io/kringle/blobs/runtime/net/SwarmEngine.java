@@ -11,6 +11,7 @@ import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.blobs.runtime.disk.BlobFile.Hold;
 import io.kringle.blobs.runtime.disk.BlobStore;
 import io.kringle.blobs.runtime.disk.Purpose;
+import io.kringle.blobs.runtime.net.BlobEngine.Upload;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.transport.tcp.SideConnections;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -317,8 +319,14 @@ public final class SwarmEngine implements BlobEngine {
   }
 
   @Override
-  public CompletionStage<List<LocalCopy>> list() {
-    return query(List.of(), present -> present.list().stream().map(SwarmEngine::describe).toList());
+  public CompletionStage<BitSet> changedShards() {
+    return query(new BitSet(), BlobStore::takeChangedShards);
+  }
+
+  @Override
+  public CompletionStage<List<LocalCopy>> list(int shard) {
+    return query(
+        List.of(), present -> present.list(shard).stream().map(SwarmEngine::describe).toList());
   }
 
   @Override

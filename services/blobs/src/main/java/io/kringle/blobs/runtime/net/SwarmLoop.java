@@ -20,7 +20,7 @@ import io.netty.channel.ChannelHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +49,10 @@ import org.slf4j.LoggerFactory;
 final class SwarmLoop implements SwarmHost {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLoop.class);
   private static final Duration IDLE = Duration.ofMinutes(5);
+
+  /** Bounds the announcements of a node that stores many blobs in a short time. */
+  private static final int MAX_SEEDED = 256;
+
   private static final Duration FIRST_PUSH_DELAY = Duration.ofMillis(20);
   private static final Duration MAX_PUSH_DELAY = Duration.ofMillis(500);
 
@@ -58,7 +62,7 @@ final class SwarmLoop implements SwarmHost {
   private final BiFunction<Peer, ChannelHandler, CompletionStage<Channel>> dialer;
   private final RandomGenerator random = new SplittableRandom();
   private final Swarms swarms;
-  private final Map<BlobId, OpenBlob> open = new HashMap<>();
+  private final Map<BlobId, OpenBlob> open = new LinkedHashMap<>();
 
   private static final class OpenBlob {
     final BlobFile file;
@@ -111,6 +115,7 @@ final class SwarmLoop implements SwarmHost {
     if (blob != null) {
       blob.wasUsed = true;
     } else if (file != null && file.manifest().pieces() > 0) {
+      closeExcess();
       blob = new OpenBlob(file);
       open.put(id, blob);
       Manifest manifest = file.manifest();
@@ -119,6 +124,16 @@ final class SwarmLoop implements SwarmHost {
       swarms.open(id, manifest.pieces(), manifest.pieceSize(), pieces);
     }
     return blob;
+  }
+
+  /** Closes the oldest complete copy without peers. A peer that asks for it opens it again. */
+  private void closeExcess() {
+    if (open.size() >= MAX_SEEDED) {
+      open.entrySet().stream()
+          .filter(each -> each.getValue().isSeeding && swarms.peers(each.getKey()) == 0)
+          .findFirst()
+          .ifPresent(each -> close(each.getKey(), null));
+    }
   }
 
   /** Serves a copy that this node has completed from a local source. */

@@ -8,6 +8,8 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
@@ -39,6 +41,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -226,7 +229,8 @@ class SwarmEngineTest {
     nodes.add(after);
     tracker.add(after.self());
 
-    assertThat(await(after.engine.list())).hasSize(1);
+    assertThat(await(after.engine.changedShards()).stream()).containsExactly(Shards.of(blob.id()));
+    assertThat(await(after.engine.changedShards()).stream()).isEmpty();
     assertGets(node(UNLIMITED), blob);
   }
 
@@ -279,15 +283,15 @@ class SwarmEngineTest {
   @Test
   void anOpenUploadIsNotRemoved() {
     EngineNode node = node(UNLIMITED);
-    assertThat(await(node.engine.list())).isEmpty();
+    assertThat(copies(node)).isEmpty();
     assertThat(node.directory).doesNotExist();
     Upload upload = await(node.engine.ingest(new ByteArrayInputStream(new byte[1])));
 
     await(node.engine.remove(upload.manifest().id()));
-    assertThat(await(node.engine.list())).hasSize(1);
+    assertThat(copies(node)).hasSize(1);
     upload.close();
     await(node.engine.remove(upload.manifest().id()));
-    assertThat(await(node.engine.list())).isEmpty();
+    assertThat(copies(node)).isEmpty();
   }
 
   @Test
@@ -428,5 +432,12 @@ class SwarmEngineTest {
     assertThat(victim.metric("received.bytes")).isZero();
     tracker.add(source.self());
     assertGets(victim, blob);
+  }
+
+  private List<LocalCopy> copies(EngineNode node) {
+    return IntStream.range(0, Shards.COUNT)
+        .boxed()
+        .flatMap(shard -> await(node.engine.list(shard)).stream())
+        .toList();
   }
 }

@@ -1,0 +1,70 @@
+package io.kringle.blobs.messages;
+
+import io.kringle.common.Ranges;
+import io.kringle.replication.CollectionKind;
+import io.kringle.ring.Id;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.stream.IntStream;
+
+/**
+ * Divides the blob catalog into shards, each of which is one replicated collection. A blob belongs
+ * to the shard of the first bits of its id, and a name to that of its hash. A shard lies on the
+ * ring amid the ids of its blobs, so its leader is a neighbour of their holders, and the order of
+ * the shards is that of the ids.
+ */
+public final class Shards {
+  private static final int BITS = 10;
+
+  /** The number of shards. It determines where items are stored, and so must never change. */
+  public static final int COUNT = 1 << BITS;
+
+  /** The collections of all shards, in order. */
+  public static final List<Id> COLLECTIONS =
+      List.copyOf(IntStream.range(0, COUNT).mapToObj(Shards::middle).toList());
+
+  private Shards() {}
+
+  private static Id middle(int shard) {
+    long high = (2L * shard + 1) << (Long.SIZE - BITS - 1);
+    return CollectionKind.BLOBS.collection(Id.fromWords(high, 0, 0));
+  }
+
+  public static Id collection(int shard) {
+    return COLLECTIONS.get(shard);
+  }
+
+  /** Returns the shard that covers a position on the ring, such as that of its collection. */
+  public static int at(Id position) {
+    return position.bits(0, BITS);
+  }
+
+  public static int of(BlobId id) {
+    return Integer.parseInt(id.hex(), 0, 4, 16) >>> (Short.SIZE - BITS);
+  }
+
+  /** Returns the shard of a blob's id or name. */
+  public static int of(String blob) {
+    return BlobId.isValid(blob) ? of(new BlobId(blob)) : at(Id.ofKey(blob));
+  }
+
+  /** Returns the lowest id of a shard. */
+  public static BlobId first(int shard) {
+    byte[] bytes = new byte[BlobId.BYTES];
+    ByteBuffer.wrap(bytes).putInt(shard << (Integer.SIZE - BITS));
+    return BlobId.fromBytes(bytes);
+  }
+
+  /** Returns the values of a map whose ids belong to a shard. */
+  public static <V> List<V> select(NavigableMap<BlobId, V> map, int shard) {
+    return List.copyOf(
+        shard == COUNT - 1
+            ? map.tailMap(first(shard)).values()
+            : map.subMap(first(shard), first(shard + 1)).values());
+  }
+
+  static void check(int shard) {
+    Ranges.within("the shard", shard, 0, COUNT - 1);
+  }
+}

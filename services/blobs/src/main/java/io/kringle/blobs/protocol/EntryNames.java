@@ -1,0 +1,141 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.BlobMessage.MoveName;
+import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.NameState;
+import io.kringle.blobs.messages.BlobMessage.Outcome;
+import io.kringle.blobs.messages.BlobMessage.RefreshName;
+import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.Shards;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.CommandId;
+import io.kringle.replication.service.OpenRequest;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.ring.Message;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the names in the entries of one shard up to date, during one term of its leader. It is told
+ * only which name to look at, and reads the name itself.
+ *
+ * <p>Invariant: one operation runs for each blob at a time. So an entry never goes back to an older
+ * state of a name, however late a request arrives.
+ */
+final class EntryNames {
+  private final ServiceContext context;
+  private final CatalogTable table;
+  private final CatalogClient catalog;
+  private final Set<Turn> running = new HashSet<>();
+
+  /** The key under which requests wait for the running operation of a blob. */
+  private record Turn(BlobId id) {}
+
+  EntryNames(ServiceContext context, CatalogTable table, CatalogClient catalog) {
+    this.context = context;
+    this.table = table;
+    this.catalog = catalog;
+  }
+
+  boolean isBusy(BlobId id) {
+    return running.contains(new Turn(id));
+  }
+
+  /** Passes the move of a name on to the name's shard, if the target can take the name. */
+  void name(NameBlob request, OpenRequest<NameState> open) {
+    BlobId id = request.id();
+    String name = request.name();
+    if (isBusy(id)) {
+      open.hold(new Turn(id), () -> name(request, open));
+      return;
+    }
+    Optional<Entry> entry = table.get(id).filter(Entry::isPublished);
+    Optional<Failure> full = entry.flatMap(found -> CatalogTable.nameLimit(found, name));
+    if (entry.isEmpty() || full.isPresent()) {
+      open.complete(full.map(Result::<NameState>failed).orElse(CatalogLeader.notFound(id.hex())));
+      return;
+    }
+    running.add(new Turn(id));
+    // The publication must be committed before another shard builds on it.
+    context.items().whenCommitted(() -> forward(request, open));
+  }
+
+  private void forward(NameBlob request, OpenRequest<NameState> open) {
+    MoveName move = request.move();
+    context
+        .host()
+        .collections()
+        .command(
+            Shards.collection(Shards.of(move.name())),
+            new CommandId(request.requestId(), 1),
+            move,
+            CatalogClient.LEADER_TIMEOUT,
+            result -> context.guard(() -> moved(request, result, open)));
+  }
+
+  private void moved(NameBlob request, Result<Message> result, OpenRequest<NameState> open) {
+    BlobId id = request.id();
+    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof NameState state) {
+      read(id, request.name(), refreshed -> open.respond(state));
+      return;
+    }
+    // A request with an unknown outcome expires instead, and its sender repeats it.
+    if (result instanceof Result.Failed<Message> failed
+        && failed.failure().kind() != Failure.Kind.OUTCOME_UNKNOWN) {
+      open.complete(Result.failed(failed.failure()));
+    }
+    endTurn(id);
+  }
+
+  void refresh(RefreshName request, OpenRequest<Outcome> open) {
+    BlobId id = request.id();
+    if (isBusy(id)) {
+      open.hold(new Turn(id), () -> refresh(request, open));
+    } else {
+      running.add(new Turn(id));
+      read(id, request.name(), open::complete);
+    }
+  }
+
+  private void read(BlobId id, String name, Consumer<Result<Outcome>> done) {
+    catalog
+        .readForLeader(name)
+        .start(
+            result ->
+                context.guard(
+                    () -> {
+                      done.accept(
+                          result.then(state -> list(id, name, state.id().equals(Optional.of(id)))));
+                      endTurn(id);
+                    }));
+  }
+
+  private Result<Outcome> list(BlobId id, String name, boolean isListed) {
+    Entry entry = table.get(id).filter(Entry::isPublished).orElse(null);
+    if (entry == null) {
+      return table.tombstone(id).isPresent()
+          ? Result.ok(new Outcome(false))
+          : CatalogLeader.notFound(id.hex());
+    }
+    if (entry.names().contains(name) == isListed) {
+      return Result.ok(new Outcome(true));
+    }
+    if (isListed && entry.names().size() == CatalogItem.MAX_LISTED_NAMES) {
+      return Result.failed(Failure.Kind.TOO_LARGE, "the blob has too many names; remove one");
+    }
+    return table
+        .update(entry.withName(name, isListed))
+        .map(Result::<Outcome>failed)
+        .orElse(Result.ok(new Outcome(true)));
+  }
+
+  private void endTurn(BlobId id) {
+    running.remove(new Turn(id));
+    context.wake(new Turn(id));
+  }
+}
