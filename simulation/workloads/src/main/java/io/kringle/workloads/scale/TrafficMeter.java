@@ -42,6 +42,8 @@ final class TrafficMeter implements Simulation.Watcher {
   private Message innermost(Message message) {
     if (message instanceof RoutingMessage.Hop hop) {
       return inside(hop.body());
+    } else if (message instanceof RoutingMessage.Relayed relayed) {
+      return inside(relayed.body());
     } else if (message instanceof RoutingMessage.Reply reply) {
       return inside(reply.body());
     } else if (message instanceof CollectionMessage.CollectionRequest request) {
