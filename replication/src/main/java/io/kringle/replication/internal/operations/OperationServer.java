@@ -1,4 +1,5 @@
 package io.kringle.replication.internal.operations;
+import io.kringle.ring.LeafSet;
 
 import io.kringle.common.Callbacks;
 import io.kringle.replication.LeaderTerm;
@@ -376,9 +377,17 @@ public final class OperationServer {
         leader, others.stream().filter(peer -> !node.isSelf(peer)).map(node::current).toList());
   }
 
-  /** With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. */
+  /**
+   * With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. For an
+   * id beyond the leaves there is no hint, because following hints would cross the ring node by
+   * node. The caller routes its lookup instead.
+   */
   private List<Peer> likelyReplicas(Id id) {
-    List<Peer> near = node.ring.leafSet().closest(id, Integer.MAX_VALUE);
+    LeafSet leaves = node.ring.leafSet();
+    if (!leaves.isWholeRing() && !leaves.covers(id)) {
+      return List.of();
+    }
+    List<Peer> near = leaves.closest(id, Integer.MAX_VALUE);
     int count = Zones.areMixed(near, node.ring::zoneOf) ? near.size() : HINTS;
     return Zones.spread(near, count, node.ring::zoneOf);
   }
