@@ -1,5 +1,4 @@
 package io.kringle.replication.internal.operations;
-import io.kringle.ring.LeafSet;
 
 import io.kringle.common.Callbacks;
 import io.kringle.replication.LeaderTerm;
@@ -26,6 +25,7 @@ import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.placement.Zones;
 import java.util.LinkedHashMap;

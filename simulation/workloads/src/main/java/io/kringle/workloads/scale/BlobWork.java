@@ -2,6 +2,7 @@ package io.kringle.workloads.scale;
 
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
@@ -56,7 +57,7 @@ final class BlobWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "blob put", position(id)),
+            operation(node, "blob put", id),
             node.kringle().blobs().put(Path.of(content)),
             stored -> acknowledged.add(id));
   }
@@ -64,7 +65,7 @@ final class BlobWork implements Work {
   /** A blob that the ring does not know is lost, whatever has departed. */
   private void get(ScaleNode node, BlobId id) {
     context.untilSuccess(
-        Operation.of(node, "blob get", position(id)),
+        operation(node, "blob get", id),
         () ->
             node.kringle()
                 .blobs()
@@ -83,8 +84,10 @@ final class BlobWork implements Work {
         });
   }
 
-  private static Id position(BlobId id) {
-    return Id.fromBytes(id.toBytes(), 0);
+  /** A blob needs its shard of the catalog, and its holders, which are the nodes near its id. */
+  private static Operation operation(ScaleNode node, String name, BlobId id) {
+    return Operation.of(
+        node, name, Shards.collection(Shards.of(id)), Id.fromBytes(id.toBytes(), 0));
   }
 
   @Override
