@@ -108,6 +108,9 @@ public interface ItemCollections {
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
+  /** Returns a new loader, for an activity that no request starts. */
+  Loader newLoader();
+
   /** Returns the budget that all in-memory state of this node's handlers shares. */
   LeaderMemory memory();
 
@@ -167,8 +170,8 @@ public interface ItemCollections {
     }
 
     /**
-     * Names the items that a request, or without one {@link #onItemsFound}, will read, so that they
-     * are loaded from disk first. It may be called any number of times, and must change nothing.
+     * Reads or names the items that a request, or without one {@link #onItemsFound}, will read, so
+     * that they are loaded from disk first. It is a {@linkplain Loader#isLoaded dry run}.
      */
     default void prefetch(Id collection, Optional<Message> request, Prefetcher items) {}
 
@@ -207,16 +210,27 @@ public interface ItemCollections {
     }
   }
 
-  /**
-   * Receives the items of a collection that a step will read. Reading another item from disk blocks
-   * the node.
-   */
+  /** Names items of a collection within a dry run. That is cheaper than to read them. */
+  @FunctionalInterface
   interface Prefetcher {
     /** Names one item, which need not exist. */
     void item(String key);
+  }
 
-    /** Names a page of {@link ItemCollections#items}; returns whether it is known to be full. */
-    boolean items(String after, int maxBytes);
+  /**
+   * Delays one activity of a handler until its items are in memory, because reading an item from
+   * disk blocks the node.
+   */
+  @FunctionalInterface
+  interface Loader {
+    /**
+     * Returns whether the activity may run now. If not, {@code retry} runs in a later step, unless
+     * the retry of an earlier call is still due.
+     *
+     * @param dryRun reads what the activity will read, of any collection, and must change nothing.
+     *     To it, an item that is not in memory is absent. It need not be called at all
+     */
+    boolean isLoaded(Runnable dryRun, Runnable retry);
   }
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */

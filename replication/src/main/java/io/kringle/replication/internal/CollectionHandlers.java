@@ -4,7 +4,6 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.ring.World;
 import java.util.Comparator;
 import java.util.Map;
@@ -50,19 +49,6 @@ public final class CollectionHandlers {
       world.contain("the handler of a collection", fault);
       return fallback;
     }
-  }
-
-  /** Lets the handler of a collection name the items that it will read, if it takes the request. */
-  public void prefetch(Id collection, Optional<Message> request, ItemCollections.Prefetcher items) {
-    ask(
-        collection,
-        handler -> {
-          if (request.isEmpty() || handler.requestTypes().contains(request.get().getClass())) {
-            handler.prefetch(collection, request, items);
-          }
-          return true;
-        },
-        false);
   }
 
   /** Whether an item collection in the range is waiting for its arc's clock. */

@@ -54,6 +54,7 @@ public final class ReplicationContext {
   public final LedgerListeners ledgerListeners = new LedgerListeners();
 
   public final CollectionHandlers collectionHandlers;
+  public final ItemReader itemReader;
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
@@ -126,6 +127,7 @@ public final class ReplicationContext {
     this.storage = storage;
     this.replicas = replicas;
     this.collectionHandlers = new CollectionHandlers(world);
+    this.itemReader = new ItemReader(storage);
     this.history = new ChangeHistory(world);
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);

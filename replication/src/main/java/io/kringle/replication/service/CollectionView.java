@@ -247,6 +247,15 @@ public final class CollectionView {
         .limit(max);
   }
 
+  /** Within a dry run, reads the pages that {@link #all} will read, but decodes no item. */
+  public void prefetchAll(String prefix) {
+    KeyRange range = new KeyRange(prefix, prefix);
+    List<ItemCollections.Item> page = collections.items(collection, before(prefix), 1);
+    while (!page.isEmpty() && range.reaches(page.get(page.size() - 1).key())) {
+      page = collections.items(collection, page.get(page.size() - 1).key(), PAGE_BYTES);
+    }
+  }
+
   /** The keys with a prefix, from {@code start} on. The empty prefix leaves out the receipts. */
   private record KeyRange(String prefix, String start) {
     boolean startsAfter(String key) {

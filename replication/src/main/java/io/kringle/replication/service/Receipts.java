@@ -168,6 +168,13 @@ final class Receipts {
         .toList();
   }
 
+  /** Reads the receipts within a dry run, unless they are cached. */
+  void prefetch() {
+    if (!isLoaded) {
+      items.prefetchAll(Receipt.KEY_PREFIX);
+    }
+  }
+
   private void load() {
     if (!isLoaded) {
       long now = clock.getAsLong();

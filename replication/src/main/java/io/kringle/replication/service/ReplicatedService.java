@@ -71,6 +71,14 @@ public final class ReplicatedService<S extends ServiceState> {
     return states.with(kind.collection(collection), (state, context) -> action.accept(state));
   }
 
+  /**
+   * Returns a context through which a {@linkplain ItemCollections.Loader#isLoaded dry run} reads a
+   * collection, without building its state; empty if this node does not lead it.
+   */
+  public Optional<ServiceContext> preview(Id collection) {
+    return states.preview(kind.collection(collection));
+  }
+
   /** Applies a function to each loaded state. The result omits those for which it throws. */
   public <R> List<R> map(Function<S, R> function) {
     return states.map(function);

@@ -30,6 +30,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   private final StateCache<S> states;
   private final List<Class<? extends Message>> types;
   private final Alarm load;
+  private final ItemCollections.Loader loader;
 
   RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
     this.host = host;
@@ -37,6 +38,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     this.states = states;
     types = List.copyOf(definition.routes.keySet());
     load = new Alarm(host.world(), this::loadFixed);
+    loader = host.newLoader();
   }
 
   @Override
@@ -95,11 +97,18 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   }
 
   private void loadFixed() {
+    if (loader.isLoaded(() -> forEachUrgent(states::prefetchState), this::loadFixed)) {
+      forEachUrgent(states::load);
+    }
+  }
+
+  /** Visits the collections whose states are built when their terms start. */
+  private void forEachUrgent(Consumer<Id> action) {
     for (Id id : definition.fixed) {
       host.collections
           .term(id)
           .filter(term -> definition.isLoadedAtOnce.test(new StoredItems(host, id), term))
-          .ifPresent(term -> states.load(id));
+          .ifPresent(term -> action.accept(id));
     }
   }
 

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ServiceClient.Mode;
 import io.kringle.ring.Id;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -29,6 +31,9 @@ import java.util.function.Supplier;
  * @param <S> the state of one collection
  */
 public final class ServiceBuilder<S extends ServiceState> {
+  /** Most collections are smaller, and so are in memory entirely when their state is built. */
+  private static final int PREFETCH_BYTES = 1 << 20;
+
   final CollectionKind kind;
   final Function<ServiceContext, S> loader;
   final Map<Class<? extends Message>, Route<S>> routes = new LinkedHashMap<>();
@@ -38,6 +43,8 @@ public final class ServiceBuilder<S extends ServiceState> {
       (items, recoveries) -> Collections.emptyMap();
   List<Id> fixed = List.of();
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
+  Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
+  BiConsumer<LeaderRequest<?>, ItemCollections.Prefetcher> requestReads = (request, items) -> {};
   boolean admitsAll;
 
   /**
@@ -220,6 +227,21 @@ public final class ServiceBuilder<S extends ServiceState> {
   }
 
   /**
+   * Defines the {@linkplain ItemCollections.Loader#isLoaded dry run} for a collection whose state
+   * is not built yet. The default reads its first megabyte.
+   *
+   * @param ofLoader reads what the loader will read
+   * @param ofRequest stands in for {@link ServiceState#prefetch}
+   */
+  public ServiceBuilder<S> prefetch(
+      Consumer<ServiceContext> ofLoader,
+      BiConsumer<LeaderRequest<?>, ItemCollections.Prefetcher> ofRequest) {
+    loaderReads = ofLoader;
+    requestReads = ofRequest;
+    return this;
+  }
+
+  /**
    * Accepts new data even when space or memory is low, because the service continues work that
    * another has admitted and bounded.
    */
@@ -241,7 +263,7 @@ public final class ServiceBuilder<S extends ServiceState> {
     return service;
   }
 
-  private Mode mode(LeaderRequest<?> request) {
+  Mode mode(LeaderRequest<?> request) {
     Route<S> route = routes.get(request.getClass());
     return route == null ? Mode.IDEMPOTENT : route.mode();
   }

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -90,6 +91,12 @@ public final class ServiceContext implements Scheduler {
   @Override
   public Timer after(Duration delay, Runnable task) {
     return host.world().after(delay, () -> guard(task));
+  }
+
+  /** Returns a new loader, whose retries end with the state. */
+  public ItemCollections.Loader newLoader() {
+    ItemCollections.Loader loader = host.collections.newLoader();
+    return (dryRun, retry) -> loader.isLoaded(dryRun, () -> guard(retry));
   }
 
   /** Returns the node. The timers of its world outlive the state. */

@@ -62,6 +62,11 @@ public final class ServiceHost {
     return collections;
   }
 
+  /** Returns a new loader, for an activity that belongs to no single state. */
+  public ItemCollections.Loader newLoader() {
+    return collections.newLoader();
+  }
+
   /** Returns the budget that all in-memory state of this node's leaders shares. */
   public LeaderMemory memory() {
     return collections.memory();

@@ -16,8 +16,9 @@ public interface ServiceState {
   }
 
   /**
-   * Names the items that the handler of a request will read, so that the node need not block on the
-   * disk for them. It is called any number of times before {@link #check}, and must change nothing.
+   * Reads or names the items that the handler of a request will read, so that the node need not
+   * block on the disk for them. It is a {@linkplain ItemCollections.Loader#isLoaded dry run} before
+   * {@link #check}.
    */
   default void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {}
 

@@ -4,7 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
-import io.kringle.replication.messages.stored.Receipt;
+import io.kringle.replication.service.ServiceClient.Mode;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -36,9 +36,6 @@ final class StateCache<S extends ServiceState> {
   /** A turn loads this fraction of the budget, so a state stays for several turns. */
   private static final int TURN_DIVISOR = 8;
 
-  /** Most collections are smaller, and so are in memory entirely when their state is built. */
-  private static final int PREFETCH_BYTES = 1 << 20;
-
   private final ServiceHost host;
   private final ServiceBuilder<S> definition;
   private final ServiceClient client;
@@ -48,12 +45,14 @@ final class StateCache<S extends ServiceState> {
   private final Set<Id> unloaded = new LinkedHashSet<>();
 
   private final Alarm nextTurn;
+  private final ItemCollections.Loader loader;
 
   StateCache(ServiceHost host, ServiceBuilder<S> definition, ServiceClient client) {
     this.host = host;
     this.definition = definition;
     this.client = client;
-    nextTurn = new Alarm(host.world(), this::turn);
+    nextTurn = new Alarm(host.world(), () -> turn(host.memory().limitBytes() / TURN_DIVISOR));
+    loader = host.newLoader();
   }
 
   /** Runs an action as {@link ReplicatedService#with} specifies. */
@@ -82,17 +81,40 @@ final class StateCache<S extends ServiceState> {
     return isLoaded;
   }
 
-  /**
-   * Names the items that a request will read, or the first of those from which a state is built.
-   */
+  /** Makes the dry run of a request, or without one of a sweep. */
   void prefetch(
       Id collection, Optional<LeaderRequest<?>> request, ItemCollections.Prefetcher items) {
     Loaded loaded = all.get(collection);
+    boolean needsReceipts = request.isEmpty() || definition.mode(request.get()) == Mode.COMMAND;
     if (loaded != null) {
       request.ifPresent(known -> loaded.state.prefetch(known, items));
-    } else if (items.items("", PREFETCH_BYTES)) {
-      items.items(Receipt.KEY_PREFIX, PREFETCH_BYTES);
+    } else {
+      request.ifPresent(known -> definition.requestReads.accept(known, items));
+      prefetchState(collection);
     }
+    if (needsReceipts) {
+      preview(collection).ifPresent(context -> context.receipts.prefetch());
+    }
+  }
+
+  /** Makes the dry run of {@link #load}. */
+  void prefetchState(Id collection) {
+    if (!all.containsKey(collection)) {
+      preview(collection).ifPresent(definition.loaderReads);
+    }
+  }
+
+  /** Returns a context as {@link ReplicatedService#preview} specifies. */
+  Optional<ServiceContext> preview(Id collection) {
+    Loaded loaded = all.get(collection);
+    if (loaded != null) {
+      return Optional.of(loaded.context);
+    }
+    // Nearly every state reads its clock.
+    host.collections.time(collection);
+    return host.collections
+        .term(collection)
+        .map(term -> new ServiceContext(host, client, collection, term, none -> {}));
   }
 
   void load(Id collection) {
@@ -207,10 +229,14 @@ final class StateCache<S extends ServiceState> {
   }
 
   /** Loads the collections that have waited longest, so that their timers run. */
-  private void turn() {
-    long left = host.memory().limitBytes() / TURN_DIVISOR;
+  private void turn(long budget) {
+    long left = budget;
     while (left > 0 && !unloaded.isEmpty()) {
       Id next = unloaded.iterator().next();
+      long rest = left;
+      if (!loader.isLoaded(() -> prefetchState(next), () -> turn(rest))) {
+        return;
+      }
       unloaded.remove(next);
       host.memory().addUnloaded(-1);
       load(next);

@@ -88,6 +88,11 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
+  public Loader newLoader() {
+    return collections.newLoader();
+  }
+
+  @Override
   public StorageSpace space() {
     return collections.space();
   }

@@ -105,6 +105,21 @@ public abstract class ServiceContract<R extends Message> {
   }
 
   @Test
+  void aNewLeaderDoesNotBlockOnTheDisk() {
+    R response = value(callCommand());
+    SimulatedMisses.restartCold(ring);
+    long readsAtStart = SimulatedMisses.blockingReads(ring);
+
+    ring.run(Duration.ofSeconds(20));
+    LeaderRequest<?> cleanup = cleanup(self(), response);
+    List<Result<?>> confirmed = new ArrayList<>();
+    inStep(sender, () -> client().deliver(collection(), cleanup, confirmed::add));
+    ring.await(() -> !confirmed.isEmpty(), LIMIT);
+
+    assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+  }
+
+  @Test
   void anUnknownRequestIsRejected() {
     Result<Message> result =
         await(done -> collections(sender).request(collection(), foreignRequest(), LIMIT, done));

@@ -12,8 +12,10 @@ import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.EncodedItem;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceHost;
@@ -50,6 +52,13 @@ record IndexLeader(ServiceContext context) implements ServiceState {
                     ? "the list of topics"
                     : "the list of topic consumers")
         .start(host);
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof UpdateIndex update) {
+      items.item(TopicIndex.key(update.entry()));
+    }
   }
 
   private Result<IndexUpdated> update(UpdateIndex update) {

@@ -91,7 +91,16 @@ public final class SharedGroups {
     }
   }
 
+  /** A new dispatcher reads the group's offset, so the first report waits until that is loaded. */
   private void onReport(Delivery delivery, MemberReport report, Responder responder) {
+    if (dispatchers.containsKey(report.name())) {
+      serve(report, responder);
+    } else {
+      context.ledgers().prefetchLocal(report.name().ledger(), 0, () -> serve(report, responder));
+    }
+  }
+
+  private void serve(MemberReport report, Responder responder) {
     Id ledger = report.name().ledger();
     Optional<Peer> leader = context.otherLeader(ledger);
     if (context.ledgers().leads(ledger)) {

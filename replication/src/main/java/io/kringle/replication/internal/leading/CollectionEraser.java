@@ -52,19 +52,17 @@ final class CollectionEraser {
 
   /** Whether a collection is being deleted. Continues a deletion of an earlier term. */
   boolean isDeleting(Id collection) {
-    if (!isKnown(collection)) {
-      if (service.item(collection, MARKER).isPresent()) {
+    if (!running.containsKey(collection) && !unmarked.contains(collection)) {
+      boolean isMarked = service.item(collection, MARKER).isPresent();
+      if (node.itemReader.isDryRun()) {
+        return isMarked;
+      } else if (isMarked) {
         begin(collection);
       } else {
         unmarked.add(collection);
       }
     }
     return running.containsKey(collection);
-  }
-
-  /** Whether {@link #isDeleting} need not read the marker. */
-  boolean isKnown(Id collection) {
-    return running.containsKey(collection) || unmarked.contains(collection);
   }
 
   boolean wasDeleted(Id collection) {
@@ -119,7 +117,10 @@ final class CollectionEraser {
       } else if (!isEmpty) {
         // The next step is scheduled already.
         if (prefetch.isReady(
-            from -> ItemPrefetcher.scan(from, collection, cursor, PAGE_BYTES), () -> {})) {
+            from ->
+                node.itemReader.dryRun(
+                    from, () -> node.itemReader.scan(collection, cursor, PAGE_BYTES)),
+            () -> {})) {
           removeBatch(kept.get());
         }
       } else {

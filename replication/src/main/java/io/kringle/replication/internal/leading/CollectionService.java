@@ -82,14 +82,29 @@ public final class CollectionService {
 
   /** Reads what {@link #handle} will read; without a request, what {@link #onItemsFound} will. */
   void dryRun(StorageReader reader, Id collection, Optional<Message> request) {
-    ItemPrefetcher items = new ItemPrefetcher(reader, collection);
-    if (!eraser.isKnown(collection)) {
-      items.item(CollectionEraser.MARKER);
+    replica.node.itemReader.dryRun(reader, () -> prefetch(collection, request));
+  }
+
+  private void prefetch(Id collection, Optional<Message> request) {
+    if (isClosed(collection)) {
+      return;
     }
-    if (!offsets.containsKey(collection)) {
-      items.item(BackupRows.CLOCK_KEY);
-    }
-    replica.node.collectionHandlers.prefetch(collection, request, items);
+    time(collection);
+    ItemCollections.Prefetcher items =
+        key ->
+            replica
+                .node
+                .itemReader
+                .source()
+                .record(collection, StorageKeys.ofCollectionItem(collection, key));
+    replica
+        .node
+        .collectionHandlers
+        .of(collection)
+        .filter(
+            handler ->
+                request.isEmpty() || handler.requestTypes().contains(request.get().getClass()))
+        .ifPresent(handler -> handler.prefetch(collection, request, items));
   }
 
   Optional<Message> decode(Bytes request) {
@@ -204,7 +219,9 @@ public final class CollectionService {
     Long offset = offsets.get(collection);
     if (offset == null) {
       offset = item(collection, BackupRows.CLOCK_KEY).map(BackupRows::offset).orElse(0L);
-      offsets.put(collection, offset);
+      if (!replica.node.itemReader.isDryRun()) {
+        offsets.put(collection, offset);
+      }
     }
     return replica.clock.now() + offset;
   }
@@ -305,13 +322,13 @@ public final class CollectionService {
   /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
   public Optional<Bytes> item(Id collection, String key) {
     WriteBuffer.Found<Stored.CollectionItem> found =
-        new WriteBuffer(replica.node.storage, replica.node.codec)
+        new WriteBuffer(replica.node.itemReader.source(), replica.node.codec)
             .stored(
                 Stored.CollectionItem.class,
                 collection,
                 StorageKeys.ofCollectionItem(collection, key));
     if (found.isDamaged()) {
-      replica.damaged(collection);
+      damaged(collection);
     }
     return found.value().map(Stored.CollectionItem::value);
   }
@@ -320,10 +337,10 @@ public final class CollectionService {
   public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
     List<ItemCollections.Item> items = new ArrayList<>();
     for (ArcStorage.StoredRecord stored :
-        ItemPrefetcher.scan(replica.node.storage, collection, after, maxBytes)) {
+        replica.node.itemReader.scan(collection, after, maxBytes)) {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
       if (opened.isEmpty()) {
-        replica.damaged(collection);
+        damaged(collection);
         return List.of();
       }
       Optional<String> key = StorageKeys.keyOnCollection(stored.key());
@@ -332,5 +349,11 @@ public final class CollectionService {
       }
     }
     return items;
+  }
+
+  private void damaged(Id collection) {
+    if (!replica.node.itemReader.isDryRun()) {
+      replica.damaged(collection);
+    }
   }
 }

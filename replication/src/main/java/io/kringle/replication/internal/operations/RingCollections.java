@@ -13,6 +13,7 @@ import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
+import io.kringle.replication.internal.Prefetch;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.CollectionService;
 import io.kringle.replication.messages.ClientMessage;
@@ -184,6 +185,12 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
         CollectionMessage.CollectionReply.class,
         reply -> true,
         done);
+  }
+
+  @Override
+  public Loader newLoader() {
+    Prefetch prefetch = new Prefetch(node.storage);
+    return (dryRun, retry) -> prefetch.isReady(from -> node.itemReader.dryRun(from, dryRun), retry);
   }
 
   @Override

@@ -216,7 +216,9 @@ public final class Repair {
             && reply.records().stream()
                 .allMatch(
                     item -> part.contains(item.id()) && RecordChecksum.isIntact(item.record()));
-    if (!isNext || !isValid) {
+    // The chunk replaces local records of about its size, and the next one is read to find its end.
+    Reads own = from -> from.scan(part, repaired.map(StorageKeys::of), 2 * CHUNK_BYTES);
+    if (!isNext || !isValid || !prefetch.isReady(own, () -> received(reply))) {
       return;
     }
     ArcStorage.Batch batch = node.storage.batch();

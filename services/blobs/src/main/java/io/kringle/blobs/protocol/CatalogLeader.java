@@ -129,9 +129,19 @@ final class CatalogLeader implements ServiceState {
         : Optional.of(Failure.of(Failure.Kind.INVALID, "the request belongs to another shard"));
   }
 
-  /** Entries are in memory, but manifests and names are not. */
+  /** Makes the dry run of loading a shard, which reads no manifest. */
+  static void prefetchState(ServiceContext context) {
+    List.of(Entry.PREFIX, CatalogItem.Tombstone.PREFIX, Name.PREFIX)
+        .forEach(context.items()::prefetchAll);
+  }
+
   @Override
   public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    prefetchItems(request, items);
+  }
+
+  /** Entries are in memory, but manifests and names are not. */
+  static void prefetchItems(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
     if (request instanceof MoveName move) {
       items.item(Name.PREFIX + move.name());
     } else if (request instanceof ReadName read) {

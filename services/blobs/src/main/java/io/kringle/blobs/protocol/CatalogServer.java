@@ -95,6 +95,7 @@ final class CatalogServer {
             .idempotent(Report.class, CatalogLeader::report)
             .idempotent(Heartbeat.class, this::heartbeat)
             .only(Shards.COLLECTIONS, (items, term) -> isEnabled && !items.page("", 1).isEmpty())
+            .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .describedAs(items -> "a shard of the blob catalog")
             .onRestore((key, item) -> restored(item))
             .start(node.services());

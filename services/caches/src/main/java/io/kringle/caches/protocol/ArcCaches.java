@@ -6,10 +6,13 @@ import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Capacity;
 import io.kringle.caches.messages.CacheMessage.Outcome;
+import io.kringle.caches.messages.CacheMessage.Retention;
 import io.kringle.caches.messages.CacheMessage.Totals;
 import io.kringle.common.Alarm;
+import io.kringle.common.Bytes;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.ReplicatedService;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +47,7 @@ final class ArcCaches {
   private final Map<String, Account> accounts = new TreeMap<>();
   private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
   private final Alarm nextCheck;
+  private final ItemCollections.Loader loader;
   private long bytes;
   private long budget;
 
@@ -82,6 +86,7 @@ final class ArcCaches {
     this.server = server;
     this.shards = shards;
     nextCheck = new Alarm(server.host.world(), this::check);
+    loader = server.host.newLoader();
     nextCheck.within(Duration.ZERO);
   }
 
@@ -147,6 +152,17 @@ final class ArcCaches {
         .orElseGet(() -> Result.ok(Outcome.STORED));
   }
 
+  /** Makes the dry run of the evictions for a write. */
+  void prefetchRoom(CacheKey key, Bytes value, Retention retention) {
+    long size = CacheLayout.entryBytes(CacheLayout.itemOf(key), value);
+    Account account = accounts.get(key.cache());
+    if (account != null) {
+      long maxBytes = retention.maxBytes() > 0 ? retention.maxBytes() : account.maxBytes;
+      account.ownHand.prefetch(toEvict(account.size, size, shareOf(maxBytes)));
+    }
+    hand.prefetch(toEvict(bytes, size + CacheLayout.usageBytes(key.cache()), limit));
+  }
+
   private static long toEvict(long used, long added, long max) {
     long excess = Math.min(added, used + added - max);
     return excess <= 0 ? 0 : excess + Math.min(MAX_SLACK_BYTES, max / SLACK_DIVISOR);
@@ -200,16 +216,21 @@ final class ArcCaches {
     measureIfDue();
     Optional<Account> oversized =
         accounts.values().stream().filter(account -> account.excess() > 0).findFirst();
-    long before = bytes;
     if (oversized.isPresent()) {
-      oversized.get().ownHand.evict(Math.min(SHRINK_BYTES, oversized.get().excess()));
+      shrink(oversized.get().ownHand, Math.min(SHRINK_BYTES, oversized.get().excess()));
     } else if (bytes > limit) {
-      hand.evict(Math.min(SHRINK_BYTES, bytes - limit));
+      shrink(hand, Math.min(SHRINK_BYTES, bytes - limit));
     } else {
       nextCheck.within(IDLE_INTERVAL);
-      return;
     }
-    nextCheck.within(bytes < before ? SHRINK_INTERVAL : Capacities.INTERVAL);
+  }
+
+  private void shrink(ClockHand evictor, long excess) {
+    if (loader.isLoaded(() -> evictor.prefetch(excess), this::check)) {
+      long before = bytes;
+      evictor.evict(excess);
+      nextCheck.within(bytes < before ? SHRINK_INTERVAL : Capacities.INTERVAL);
+    }
   }
 
   void countRead(String cache, boolean isHit) {

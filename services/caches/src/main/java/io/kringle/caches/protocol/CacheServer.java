@@ -9,6 +9,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.CollectionView.Found;
 import io.kringle.replication.service.ReplicatedService;
@@ -45,6 +46,7 @@ final class CacheServer {
   private final Map<LeaderTerm, ArcCaches> arcs = new LinkedHashMap<>();
 
   private final Alarm nextGrouping;
+  private final ItemCollections.Loader loader;
 
   CacheServer(ServiceHost host, CachesConfig config) {
     this.host = host;
@@ -60,11 +62,13 @@ final class CacheServer {
             .idempotent(CacheMessage.Invalidate.class, Shard::invalidate)
             .idempotent(CacheMessage.Clear.class, Shard::clear)
             .query(CacheMessage.Describe.class, CacheServer::describe)
+            .prefetch(context -> prefetchArc(context.term()), Shard::prefetchItems)
             .only(CacheLayout.SHARDS, (items, term) -> false)
             .describedAs(
                 items -> "shard " + CacheLayout.SHARDS.indexOf(items.id()) + " of the caches")
             .start(host);
     nextGrouping = new Alarm(host.world(), this::groupAll);
+    loader = host.newLoader();
   }
 
   ServiceClient client() {
@@ -103,6 +107,20 @@ final class CacheServer {
     return arc;
   }
 
+  /** Makes the dry run of {@link #arc}, and returns the arc if it is grouped already. */
+  Optional<ArcCaches> prefetchArc(LeaderTerm term) {
+    ArcCaches known = arcs.get(term);
+    if (known == null) {
+      for (Id id : CacheLayout.SHARDS) {
+        service
+            .preview(id)
+            .filter(context -> context.term().equals(term))
+            .ifPresent(context -> context.items().prefetchAll(CacheLayout.USAGES));
+      }
+    }
+    return Optional.ofNullable(known);
+  }
+
   /**
    * Returns the size of uncommitted values from which an arc takes no more. They occupy the log and
    * the leader's memory, which other features need too.
@@ -119,7 +137,11 @@ final class CacheServer {
   }
 
   private void groupAll() {
-    service.loaded().stream().map(shard -> shard.context.term()).distinct().forEach(this::arc);
+    List<LeaderTerm> terms =
+        service.loaded().stream().map(shard -> shard.context.term()).distinct().toList();
+    if (loader.isLoaded(() -> terms.forEach(this::prefetchArc), this::groupAll)) {
+      terms.forEach(this::arc);
+    }
   }
 
   private static Result<Description> describe(Shard addressed, CacheMessage.Describe describe) {

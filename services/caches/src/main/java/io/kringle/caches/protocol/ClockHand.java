@@ -49,6 +49,46 @@ final class ClockHand {
     return Optional.empty();
   }
 
+  /** Makes the dry run of {@link #evict}. One lap is enough, as the next reads the same entries. */
+  void prefetch(long bytes) {
+    Preview preview = new Preview(bytes);
+    String from = after;
+    for (int passed = 0; preview.missing > 0 && passed <= arc.shards.size(); ) {
+      Shard here = arc.shards.get((shard + passed) % arc.shards.size());
+      from = here.prefetchPage(prefix, from, found -> preview.pass(here, found)).orElse("");
+      passed += from.isEmpty() ? 1 : 0;
+    }
+  }
+
+  private static boolean maySpare(int spared, long sparedBytes) {
+    return spared < MAX_SPARED && sparedBytes < MAX_SPARED_BYTES;
+  }
+
+  /** Predicts the decisions of the hand, and changes nothing. */
+  private final class Preview {
+    long missing;
+    private int passed = spared;
+    private long passedBytes = sparedBytes;
+
+    Preview(long missing) {
+      this.missing = missing;
+    }
+
+    boolean pass(Shard here, Found<Entry> found) {
+      if (!here.isExpired(found.item())
+          && maySpare(passed, passedBytes)
+          && here.references.isReferenced(found.key())) {
+        passed++;
+        passedBytes += found.item().value().size();
+      } else {
+        passed = 0;
+        passedBytes = 0;
+        missing -= CacheLayout.entryBytes(found.key(), found.item().value());
+      }
+      return missing > 0;
+    }
+  }
+
   /** Moves the hand over one page of a shard. */
   private final class Visit {
     final Shard here;
@@ -80,10 +120,7 @@ final class ClockHand {
 
     private boolean pass(ShardBatch batch, Found<Entry> found) {
       boolean isLive = !here.isExpired(found.item());
-      if (isLive
-          && spared < MAX_SPARED
-          && sparedBytes < MAX_SPARED_BYTES
-          && here.references.spare(found.key())) {
+      if (isLive && maySpare(spared, sparedBytes) && here.references.spare(found.key())) {
         spared++;
         sparedBytes += found.item().value().size();
         return true;

@@ -33,6 +33,11 @@ final class References {
     return left != null;
   }
 
+  /** Returns what {@link #spare} would, without counting a pass. */
+  boolean isReferenced(String key) {
+    return counters.containsKey(key.hashCode());
+  }
+
   void forget(String key) {
     counters.remove(key.hashCode());
   }

@@ -1,6 +1,7 @@
 package io.kringle.caches.protocol;
 
 import io.kringle.caches.messages.CacheItem.Entry;
+import io.kringle.caches.messages.CacheItem.Usage;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Acquired;
@@ -22,6 +23,8 @@ import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Serves one shard of all caches at its leader. */
@@ -40,6 +43,7 @@ final class Shard implements ServiceState {
   final References references = new References();
   private final CacheServer server;
   private final LoadLeases leases;
+  private final ItemCollections.Loader sweepLoader;
   private boolean isSweeping;
 
   /** The loaded value that has no room, while its waiters are woken. */
@@ -49,6 +53,7 @@ final class Shard implements ServiceState {
     this.context = context;
     this.server = server;
     leases = new LoadLeases(context);
+    sweepLoader = context.newLoader();
     server.regroup(context.term());
   }
 
@@ -67,16 +72,40 @@ final class Shard implements ServiceState {
 
   @Override
   public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    prefetchItems(request, items);
+    Optional<ArcCaches> arc = server.prefetchArc(context.term());
+    if (request instanceof CacheMessage.Put put) {
+      arc.ifPresent(known -> known.prefetchRoom(put.key(), put.value(), put.retention()));
+    } else if (request instanceof CacheMessage.Fill fill) {
+      arc.ifPresent(known -> known.prefetchRoom(fill.key(), fill.value(), fill.retention()));
+    } else if (request instanceof CacheMessage.Clear clear) {
+      prefetchPage(CacheLayout.entriesOf(clear.cache()), clear.after(), found -> true);
+    }
+  }
+
+  /** Names the items of a request's key. */
+  static void prefetchItems(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
     if (request instanceof CacheMessage.Keyed keyed) {
       items.item(CacheLayout.itemOf(keyed.key()));
       if (!(request instanceof CacheMessage.Get)) {
         items.item(CacheLayout.USAGES + keyed.key().cache());
       }
-    } else if (request instanceof CacheMessage.Clear clear) {
-      items.items(
-          clear.after().isEmpty() ? CacheLayout.entriesOf(clear.cache()) : clear.after(),
-          PAGE_BYTES);
     }
+  }
+
+  /** Makes the dry run of a {@link #visit} that removes entries, and so changes their totals. */
+  Optional<String> prefetchPage(String prefix, String after, Predicate<Found<Entry>> visitor) {
+    Set<String> caches = new TreeSet<>();
+    Optional<String> last =
+        visit(
+            prefix,
+            after,
+            found -> {
+              caches.add(CacheLayout.cacheOf(found.key()));
+              return visitor.test(found);
+            });
+    caches.forEach(cache -> context.items().find(Usage.class, CacheLayout.USAGES + cache));
+    return last;
   }
 
   boolean isExpired(Entry entry) {
@@ -278,10 +307,20 @@ final class Shard implements ServiceState {
   private void sweepAfter(String key) {
     context.after(
         Duration.ofNanos(context.random().nextLong(2 * SWEEP_PAUSE.toNanos())),
-        () ->
-            removePage(CacheLayout.ENTRIES, key, this::isExpired)
-                .fold(Removed::last, failure -> Optional.<String>empty())
-                .ifPresentOrElse(this::sweepAfter, () -> isSweeping = false));
+        () -> sweepPage(key));
+  }
+
+  private void sweepPage(String key) {
+    Runnable dryRun =
+        () -> {
+          server.prefetchArc(context.term());
+          prefetchPage(CacheLayout.ENTRIES, key, found -> true);
+        };
+    if (sweepLoader.isLoaded(dryRun, () -> sweepPage(key))) {
+      removePage(CacheLayout.ENTRIES, key, this::isExpired)
+          .fold(Removed::last, failure -> Optional.<String>empty())
+          .ifPresentOrElse(this::sweepAfter, () -> isSweeping = false);
+    }
   }
 
   /** A shard stays in memory even without entries, because it has a share of its arc's limit. */

@@ -32,6 +32,7 @@ public final class IdempotencyStore implements Layer {
     world = host.world();
     client =
         ReplicatedService.of(CollectionKind.CALLS, ResponseCollection::new)
+            .prefetch(ResponseCollection::prefetchState, ResponseCollection::prefetchAnswer)
             .longPoll(Begin.class, ResponseCollection::begin)
             .async(Heartbeat.class, (responses, beat, open) -> responses.begin(beat.begin(), open))
             .async(Complete.class, ResponseCollection::complete)

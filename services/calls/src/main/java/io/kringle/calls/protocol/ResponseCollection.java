@@ -96,8 +96,18 @@ final class ResponseCollection implements ServiceState {
   @Override
   public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher prefetcher) {
     if (request instanceof Begin begin && requests.containsKey(begin.request())) {
+      prefetchAnswer(request, prefetcher);
+    }
+  }
+
+  static void prefetchAnswer(LeaderRequest<?> request, ItemCollections.Prefetcher prefetcher) {
+    if (request instanceof Begin begin) {
       prefetcher.item(ANSWER + begin.request());
     }
+  }
+
+  static void prefetchState(ServiceContext context) {
+    context.items().prefetchAll(REQUEST);
   }
 
   void begin(Begin begin, OpenRequest<Verdict> open) {

@@ -58,6 +58,8 @@ final class LeaseServer {
                 LeaseMessage.ListResources.class,
                 (shard, query) -> shard.listings().resources(query))
             .query(LeaseMessage.ListSlots.class, (shard, query) -> shard.listings().slots(query))
+            .prefetch(
+                context -> context.items().prefetchAll(LeaseItem.PREFIX), (request, items) -> {})
             .only(LeaseShards.IDS, LeaseServer::hasClocks)
             .describedAs(
                 items -> "shard " + LeaseShards.IDS.indexOf(items.id()) + " of the lease table")

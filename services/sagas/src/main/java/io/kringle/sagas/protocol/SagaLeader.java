@@ -244,15 +244,28 @@ final class SagaLeader implements ServiceState {
     return context.time();
   }
 
-  /** The sagas that are under way were written recently, so only the others may be on disk. */
   @Override
   public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    prefetchSaga(request, items);
+  }
+
+  static void prefetchSaga(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
     if (request instanceof SagaMessage.StartSaga start) {
       SagaTable.prefetch(start.id(), items);
     } else if (request instanceof SagaMessage.FindSaga find) {
       SagaTable.prefetch(find.id(), items);
     } else if (request instanceof SagaMessage.AwaitSaga await) {
       SagaTable.prefetch(await.id(), items);
+    } else if (request instanceof SagaMessage.SupplyPlan supply) {
+      SagaTable.prefetch(supply.ticket().id(), items);
+    } else if (request instanceof SagaMessage.BeginAction begin) {
+      SagaTable.prefetch(begin.ticket().id(), items);
+    } else if (request instanceof SagaMessage.ActionSucceeded success) {
+      SagaTable.prefetch(success.ticket().id(), items);
+    } else if (request instanceof SagaMessage.ActionFailed failure) {
+      SagaTable.prefetch(failure.ticket().id(), items);
+    } else if (request instanceof SagaMessage.ResolveSaga resolve) {
+      SagaTable.prefetch(resolve.ticket().id(), items);
     }
   }
 

@@ -126,6 +126,11 @@ final class SagaTable {
     return items.find(SagaRecord.class, key(RECORD, id));
   }
 
+  /** Makes the dry run of {@link #load}. */
+  static void prefetchIndex(CollectionView items) {
+    items.prefetchAll(RECORD);
+  }
+
   /** Names the record of a saga, and its input. */
   static void prefetch(String id, ItemCollections.Prefetcher items) {
     items.item(key(RECORD, id));

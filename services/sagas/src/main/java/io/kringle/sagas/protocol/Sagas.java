@@ -69,6 +69,7 @@ public final class Sagas implements Layer {
         ReplicatedService.of(
                 CollectionKind.SAGAS,
                 context -> new SagaLeader(context, tasks, config, this::count).resume())
+            .prefetch(context -> SagaTable.prefetchIndex(context.items()), SagaLeader::prefetchSaga)
             .command(SagaMessage.StartSaga.class, SagaLeader::start)
             .command(SagaMessage.ResolveSaga.class, SagaLeader::resolve)
             .idempotent(SagaMessage.SupplyPlan.class, SagaLeader::plan)

@@ -10,6 +10,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -46,6 +47,11 @@ public final class TallyFeature implements Feature {
   record Tally(ServiceContext context) implements ServiceState {
     Count count() {
       return context.items().find(Count.class, "count").orElse(new Count(0));
+    }
+
+    @Override
+    public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+      items.item("count");
     }
 
     Result<Count> add(Add request) {

@@ -2,6 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.ring.Message;
@@ -27,6 +28,7 @@ final class BulkJobs {
   private final PartitionState partition;
   private final TaskCompleter completer;
   private final Runnable progressed;
+  private final ItemCollections.Loader loader;
 
   private Optional<Batches> batches = Optional.empty();
   private Optional<Failure> refusal = Optional.empty();
@@ -37,6 +39,9 @@ final class BulkJobs {
   interface Batches {
     /** Proposes the next change with the job's progress. After a failure, the call is retried. */
     Optional<Failure> next(QueueItem.Job job);
+
+    /** Makes the dry run of {@link #next}. */
+    void prefetch();
 
     /** Returns whether work that this job waits for has responded since the last call. */
     default boolean isProgressingElsewhere() {
@@ -53,6 +58,7 @@ final class BulkJobs {
     this.partition = partition;
     this.completer = completer;
     this.progressed = progressed;
+    this.loader = partition.context.newLoader();
 
     resume();
   }
@@ -135,7 +141,7 @@ final class BulkJobs {
     batches =
         Optional.of(
             switch (job.action()) {
-              case RETRY_DEAD, REMOVE_DEAD -> new DeadTaskJob(completer, job);
+              case RETRY_DEAD, REMOVE_DEAD -> new DeadTaskJob(partition, completer, job);
               case PURGE -> new PurgeJob(partition, job);
               case DELETE -> new DeletionJob(partition);
             });
@@ -152,6 +158,9 @@ final class BulkJobs {
   }
 
   private void step() {
+    if (!loader.isLoaded(this::prefetch, this::step)) {
+      return;
+    }
     isScheduled = false;
 
     refusal = batches.orElseThrow().next(partition.job());
@@ -171,6 +180,11 @@ final class BulkJobs {
       batches = Optional.empty();
     }
     progressed.run();
+  }
+
+  private void prefetch() {
+    partition.context.stored().get(PartitionKeys.JOB);
+    batches.ifPresent(Batches::prefetch);
   }
 
   private QueueMessage.JobStatus status() {

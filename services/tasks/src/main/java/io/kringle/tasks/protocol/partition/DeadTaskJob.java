@@ -13,13 +13,27 @@ import java.util.Optional;
 final class DeadTaskJob implements BulkJobs.Batches {
   private static final int BATCH_SIZE = 256;
 
+  /** More than the tasks that one batch can retry. */
+  private static final int MAX_PREFETCH_BYTES = 1 << 20;
+
+  private final PartitionState partition;
   private final TaskCompleter completer;
   private final List<String> ids;
   private int position;
 
-  DeadTaskJob(TaskCompleter completer, QueueItem.Job job) {
+  DeadTaskJob(PartitionState partition, TaskCompleter completer, QueueItem.Job job) {
+    this.partition = partition;
     this.completer = completer;
     this.ids = completer.dead().idsUntil(job.cutoff());
+  }
+
+  @Override
+  public void prefetch() {
+    long bytes = 0;
+    int end = Math.min(ids.size(), position + BATCH_SIZE);
+    for (int i = position; i < end && bytes < MAX_PREFETCH_BYTES; i++) {
+      bytes += partition.prefetchDead(ids.get(i));
+    }
   }
 
   @Override

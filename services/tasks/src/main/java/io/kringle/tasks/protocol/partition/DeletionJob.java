@@ -75,6 +75,13 @@ final class DeletionJob implements BulkJobs.Batches {
     return had;
   }
 
+  @Override
+  public void prefetch() {
+    if (!isEmpty) {
+      partition.context.stored().page(cursor, MAX_BATCH_PAGES * PAGE_BYTES);
+    }
+  }
+
   /** Reads keys only, so that items of a newer release are removed too. */
   private Optional<Failure> removeBatch() {
     CollectionView.WriteBatch draft = partition.items.batch();

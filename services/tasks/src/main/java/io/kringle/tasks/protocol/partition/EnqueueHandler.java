@@ -39,6 +39,15 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     return result;
   }
 
+  /** Makes the dry run of {@link #expireKeyHolder}, except for the rare expiry itself. */
+  void prefetchKeyHolders(Enqueue request) {
+    for (TaskMessage.NewTask task : request.tasks()) {
+      PartitionKeys.unique(task)
+          .flatMap(key -> partition.items.find(Pointer.class, key))
+          .ifPresent(holder -> partition.waiting(holder.to()));
+    }
+  }
+
   /** Releases the unique key of an expired task, even if the queue has no workers. */
   private void expireKeyHolder(TaskMessage.NewTask task) {
     PartitionKeys.unique(task)

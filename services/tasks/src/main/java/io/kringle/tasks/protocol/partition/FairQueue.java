@@ -33,6 +33,7 @@ final class FairQueue {
   private final int[] left = SHARES.clone();
 
   private long cachedBytes;
+  private boolean isStalled;
 
   FairQueue(TenantQueue.Source source) {
     this.source = source;
@@ -97,17 +98,27 @@ final class FairQueue {
         .ifPresent(queue -> queue.remove(position));
   }
 
+  /** Removes the next task; empty if none is due, or the queue {@linkplain #isStalled stalls}. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
+    isStalled = false;
     Optional<CollectionView.Found<TaskItem.OpenTask>> next = withinShares();
-    if (next.isEmpty()) {
+    if (next.isEmpty() && !isStalled) {
       System.arraycopy(SHARES, 0, left, 0, SHARES.length);
       next = withinShares();
     }
     return next;
   }
 
+  /**
+   * Returns whether the latest {@link #next} found its task on disk. No other task overtakes that
+   * one, so the order does not depend on the cache.
+   */
+  boolean isStalled() {
+    return isStalled;
+  }
+
   private Optional<CollectionView.Found<TaskItem.OpenTask>> withinShares() {
-    for (int priority = 0; priority < SHARES.length; priority++) {
+    for (int priority = 0; priority < SHARES.length && !isStalled; priority++) {
       if (left[priority] > 0) {
         Optional<CollectionView.Found<TaskItem.OpenTask>> next = next(turns.get(priority));
         if (next.isPresent()) {
@@ -127,11 +138,15 @@ final class FairQueue {
       Optional<String> first = mayBeDue ? queue.first() : queue.from();
       if (first.isEmpty()) {
         byName.remove(queue.name);
-      } else {
+      } else if (!mayBeDue || !isDue(first.get())) {
         queues.addLast(queue);
-        if (mayBeDue && isDue(first.get())) {
-          return queue.poll();
-        }
+      } else if (queue.isFirstLoaded()) {
+        queues.addLast(queue);
+        return queue.poll();
+      } else {
+        queues.addFirst(queue);
+        isStalled = true;
+        break;
       }
     }
     return Optional.empty();

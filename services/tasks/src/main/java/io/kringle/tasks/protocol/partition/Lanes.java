@@ -7,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskItem.Lane;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskItem.Pointer;
+import io.kringle.tasks.messages.TaskMessage.NewTask;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,7 +25,24 @@ record Lanes(CollectionView items) {
   private static final int NAME = 16;
 
   private static String name(OpenTask task) {
-    return Id.ofKey(task.task().lane()).toString().substring(0, NAME);
+    return name(task.task());
+  }
+
+  private static String name(NewTask task) {
+    return Id.ofKey(task.lane()).toString().substring(0, NAME);
+  }
+
+  /** Returns the key of a task's lane, if it has one. */
+  static Optional<String> key(NewTask task) {
+    return task.lane().isEmpty() ? Optional.empty() : Optional.of(PartitionKeys.LANE + name(task));
+  }
+
+  /** Makes the dry run of {@link #leave}. */
+  void prefetch(OpenTask task) {
+    if (!task.task().lane().isEmpty()) {
+      followers(task, "", 1);
+      first(task);
+    }
   }
 
   /** Adds a task to its lane, if any. Returns false if it becomes a follower. */

@@ -64,7 +64,7 @@ public final class PartitionLeader implements ServiceState {
   private PartitionLeader(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
     this.nextTick = new Alarm(context, this::tick);
     this.nextDispatch = new Alarm(context, this::dispatch);
-    this.partition = new PartitionState(context, config, clocks);
+    this.partition = new PartitionState(context, config, clocks, this::dispatch);
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
@@ -114,6 +114,7 @@ public final class PartitionLeader implements ServiceState {
         .query(TaskMessage.ListTasks.class, (leader, list) -> page(leader.queries.list(list)))
         .query(QueueMessage.GetLayout.class, (leader, get) -> leader.layout())
         .query(QueueMessage.CountTasks.class, (leader, count) -> Result.ok(leader.counts()))
+        .prefetch(PartitionState::prefetch, PartitionLeader::prefetchKeys)
         .describedAs(items -> new SuspendedPartition(items).describe())
         .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
         .onRestore(
@@ -176,8 +177,34 @@ public final class PartitionLeader implements ServiceState {
 
   @Override
   public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    prefetchKeys(request, items);
+    if (partition.metadata().limits().isPresent()) {
+      items.item(PartitionKeys.START_LOG);
+    }
     if (request instanceof TaskMessage.Enqueue enqueue) {
-      enqueue.tasks().forEach(task -> PartitionKeys.unique(task).ifPresent(items::item));
+      enqueues.prefetchKeyHolders(enqueue);
+    } else if (request instanceof TaskMessage.ReportResults report) {
+      completer.prefetch(report);
+    } else if (request instanceof TaskMessage.CancelOrRetry change) {
+      completer.prefetchDrops(List.of(change.id()));
+      partition.prefetchDead(change.id());
+      partition.outcome(change.id());
+    } else if (request instanceof TaskMessage.RemoveDead dead) {
+      partition.prefetchDead(dead.id());
+    } else if (request instanceof TaskMessage.FindTask find) {
+      partition.prefetchDrop(find.id());
+    } else if (request instanceof QueueMessage.StartJob) {
+      items.item(PartitionKeys.JOB);
+    }
+  }
+
+  /** Names the items whose keys follow from the request alone. */
+  private static void prefetchKeys(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    if (request instanceof TaskMessage.Enqueue enqueue) {
+      for (TaskMessage.NewTask task : enqueue.tasks()) {
+        PartitionKeys.unique(task).ifPresent(items::item);
+        Lanes.key(task).ifPresent(items::item);
+      }
     } else if (request instanceof TaskMessage.FindTask find) {
       PartitionKeys.BY_ID.forEach(prefix -> items.item(prefix + find.id()));
     }
@@ -248,7 +275,7 @@ public final class PartitionLeader implements ServiceState {
       return;
     }
     boolean mayBegin = !partition.isSuspended();
-    if (mayBegin && !dispatcher.dispatch(completer::expired)) {
+    if (mayBegin && !dispatcher.dispatch(completer::expireDequeued)) {
       // Polls stay open until then, or workers would poll again without a pause.
       nextDispatch.within(RETRY_DELAY);
       return;

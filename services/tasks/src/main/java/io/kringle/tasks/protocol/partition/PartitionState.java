@@ -2,6 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Message;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
@@ -32,6 +34,9 @@ final class PartitionState implements TenantQueue.Source {
 
   /** The assumed heap of a claim and its index entries. */
   private static final int CLAIM_BYTES = 256;
+
+  /** The waiting tasks that are loaded at once before the tenant queues are discovered. */
+  private static final int FIRST_TASKS_BYTES = 1 << 20;
 
   final ServiceContext context;
   final TasksConfig config;
@@ -58,6 +63,8 @@ final class PartitionState implements TenantQueue.Source {
   private QueueItem.Metadata metadata;
 
   private final PartitionClocks.Clock clock;
+  private final ItemCollections.Loader loader;
+  private final Runnable onLoaded;
 
   /** A running task and its claim. */
   record Attempt(TaskItem.OpenTask task, TaskItem.Claim claim) {
@@ -77,8 +84,15 @@ final class PartitionState implements TenantQueue.Source {
     }
   }
 
-  /** Loads the running attempts and discovers the tenant queues. */
-  PartitionState(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
+  /**
+   * Loads the running attempts and discovers the tenant queues.
+   *
+   * @param onLoaded runs when waiting tasks have been loaded from disk
+   */
+  PartitionState(
+      ServiceContext context, TasksConfig config, PartitionClocks clocks, Runnable onLoaded) {
+    this.loader = context.newLoader();
+    this.onLoaded = onLoaded;
     this.config = config;
     this.context = context;
     this.items = context.items();
@@ -99,21 +113,75 @@ final class PartitionState implements TenantQueue.Source {
     this.clock = clocks.begin(context.id(), metadata, context.time());
   }
 
-  private void discoverQueues() {
-    if (metadata.open() == 0) {
-      return; // Avoids a scan across the deleted rows of a backlog.
-    }
-    String from = PartitionKeys.TASK;
-    List<CollectionView.Found<TaskItem.OpenTask>> first = waiting(from, 1);
-    while (!first.isEmpty()) {
-      String position = first.get(0).key().substring(1);
-      fairQueue.discovered(position);
-      first = waiting(PartitionKeys.TASK + PartitionKeys.tenantQueue(position) + "~", 1);
+  /** Makes the dry run of building the state of a partition, with all its components. */
+  static void prefetch(ServiceContext context) {
+    CollectionView items = context.items();
+    Lanes lanes = new Lanes(items);
+    items
+        .all(TaskItem.Claim.class, PartitionKeys.CLAIM)
+        .forEach(
+            claim ->
+                items
+                    .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.item().position())
+                    .ifPresent(lanes::prefetch));
+    List.of(PartitionKeys.OUTCOME, PartitionKeys.DEAD, PartitionKeys.SCHEDULE)
+        .forEach(items::prefetchAll);
+    List.of(PartitionKeys.JOB, PartitionKeys.START_LOG).forEach(context.stored()::get);
+    if (items
+        .find(QueueItem.Metadata.class, PartitionKeys.METADATA)
+        .filter(metadata -> metadata.open() > 0)
+        .isPresent()) {
+      // Each tenant queue is found after the one before, which takes a round of loads.
+      context.stored().page(PartitionKeys.TASK, FIRST_TASKS_BYTES);
+      forEachQueue(items, position -> {});
     }
   }
 
-  private List<CollectionView.Found<TaskItem.OpenTask>> waiting(String from, int max) {
-    return items.from(TaskItem.OpenTask.class, PartitionKeys.TASK, from, max);
+  private void discoverQueues() {
+    // Avoids a scan across the deleted rows of a backlog.
+    if (metadata.open() != 0) {
+      forEachQueue(items, fairQueue::discovered);
+    }
+  }
+
+  /** Visits the first position of each tenant queue. */
+  private static void forEachQueue(CollectionView items, Consumer<String> visitor) {
+    List<CollectionView.Found<TaskItem.OpenTask>> first = firstTask(items, PartitionKeys.TASK);
+    while (!first.isEmpty()) {
+      String position = first.get(0).key().substring(1);
+      visitor.accept(position);
+      first = firstTask(items, PartitionKeys.TASK + PartitionKeys.tenantQueue(position) + "~");
+    }
+  }
+
+  private static List<CollectionView.Found<TaskItem.OpenTask>> firstTask(
+      CollectionView items, String from) {
+    return items.from(TaskItem.OpenTask.class, PartitionKeys.TASK, from, 1);
+  }
+
+  @Override
+  public boolean isLoaded(String from, int max) {
+    return loader.isLoaded(() -> read(from, max), onLoaded);
+  }
+
+  /** Makes the dry run of ending a running attempt. */
+  void prefetchEnd(Running running) {
+    load(running).ifPresent(attempt -> lanes.prefetch(attempt.task()));
+  }
+
+  /** Makes the dry run of cancelling or expiring a task. */
+  void prefetchDrop(String id) {
+    lanes.behind(id);
+    waiting(id).ifPresent(lanes::prefetch);
+  }
+
+  /** Makes the dry run of retrying or removing a dead task, and returns its size. */
+  long prefetchDead(String id) {
+    context.stored().get(PartitionKeys.DEAD + id);
+    Optional<TaskItem.OpenTask> dead = deadTask(id);
+    dead.flatMap(task -> PartitionKeys.unique(task.task())).ifPresent(context.stored()::get);
+    dead.flatMap(task -> Lanes.key(task.task())).ifPresent(context.stored()::get);
+    return dead.map(TaskItem.OpenTask::bytes).orElse(0L);
   }
 
   @Override

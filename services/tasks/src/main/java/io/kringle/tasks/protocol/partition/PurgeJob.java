@@ -59,6 +59,11 @@ final class PurgeJob implements BulkJobs.Batches {
     return refusal;
   }
 
+  @Override
+  public void prefetch() {
+    new Batch().fill();
+  }
+
   private boolean isOld(TaskItem.OpenTask task) {
     return !PartitionKeys.isNumberedWithin(task.id(), cutoff, partition.sequence());
   }

@@ -25,6 +25,7 @@ final class RetentionQueue {
   private static final int KEPT_ENTRIES = 64;
 
   private final Supplier<Stream<Entry>> stored;
+  private final Runnable dryRun;
 
   /** The oldest of the stored entries, or all of them, oldest first. */
   private Deque<Entry> entries = new ArrayDeque<>();
@@ -55,7 +56,19 @@ final class RetentionQueue {
             items
                 .all(type, prefix)
                 .map(found -> entry.apply(found.key().substring(1), found.item()));
+    dryRun = () -> items.prefetchAll(prefix);
     load();
+  }
+
+  /** Makes the dry run of {@link #evict}. */
+  void prefetch(int added, TasksConfig config) {
+    if (lacksEntries(size + added - config.maxRetained())) {
+      dryRun.run();
+    }
+  }
+
+  private boolean lacksEntries(int excess) {
+    return entries.size() < Math.min(size, Math.max(1, excess));
   }
 
   private void load() {
@@ -95,7 +108,7 @@ final class RetentionQueue {
   /** Adds to a batch the removal of the entries that are too old, or in the way of new ones. */
   void evict(CollectionView.WriteBatch draft, int added, long now, TasksConfig config) {
     int excess = size + added - config.maxRetained();
-    if (entries.size() < Math.min(size, Math.max(1, excess))) {
+    if (lacksEntries(excess)) {
       load();
     }
     for (Entry oldest : entries) {

@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -45,6 +46,7 @@ final class ScheduleRunner {
 
   private final PartitionState partition;
   private final TaskQueries queries;
+  private final ItemCollections.Loader loader;
   private final TaskCompleter completer;
   private final NavigableMap<String, Entry> byName = new TreeMap<>();
 
@@ -59,6 +61,7 @@ final class ScheduleRunner {
     this.completer = completer;
     this.partition = partition;
     this.queries = queries;
+    this.loader = partition.context.newLoader();
     partition
         .items
         .all(ScheduleState.class, PartitionKeys.SCHEDULE)
@@ -128,10 +131,13 @@ final class ScheduleRunner {
         .min(Long::compare);
   }
 
-  /** Stops at a rejected change, as each try reads a body. */
+  /** Stops at a rejected change, as each try reads a body. The next tick continues. */
   void tick() {
-    held.clear();
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
+    if (!due.isEmpty() && !loader.isLoaded(() -> due.forEach(this::prefetch), () -> {})) {
+      return;
+    }
+    held.clear();
     long byArc = partition.now();
     long byDate = partition.wallClock();
     Comparator<Entry> mostOverdueFirst =
@@ -142,6 +148,11 @@ final class ScheduleRunner {
         return;
       }
     }
+  }
+
+  private void prefetch(Entry due) {
+    partition.context.stored().get(bodyKey(due.item().name()));
+    partition.prefetchDrop(due.item().lastTask());
   }
 
   /**

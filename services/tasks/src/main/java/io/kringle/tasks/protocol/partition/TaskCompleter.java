@@ -3,6 +3,8 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.TaskState;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.List;
@@ -20,9 +22,11 @@ final class TaskCompleter {
   private final PartitionState partition;
   private final RetentionQueue outcomes;
   private final RetentionQueue dead;
+  private final ItemCollections.Loader loader;
 
   TaskCompleter(PartitionState partition) {
     this.partition = partition;
+    this.loader = partition.context.newLoader();
     this.outcomes =
         new RetentionQueue(
             partition.items,
@@ -58,6 +62,25 @@ final class TaskCompleter {
     return batch.propose();
   }
 
+  /** Makes the dry run of {@link #onResults}. */
+  void prefetch(TaskMessage.ReportResults request) {
+    for (TaskMessage.AttemptResult result : request.attempts()) {
+      Optional.ofNullable(partition.attempts.get(result.id())).ifPresent(partition::prefetchEnd);
+    }
+    prefetchRetention(request.attempts().size());
+  }
+
+  /** Makes the dry run of cancelling or expiring tasks. */
+  void prefetchDrops(List<String> ids) {
+    ids.forEach(partition::prefetchDrop);
+    prefetchRetention(ids.size());
+  }
+
+  private void prefetchRetention(int added) {
+    outcomes.prefetch(added, partition.config);
+    dead.prefetch(added, partition.config);
+  }
+
   /** Records a worker's results. After a rejection, the worker reports all of them again. */
   Result<TaskMessage.Ack> onResults(TaskMessage.ReportResults request) {
     Optional<Failure> refusal =
@@ -67,9 +90,31 @@ final class TaskCompleter {
     return PartitionState.unless(refusal, new TaskMessage.Ack(true));
   }
 
-  /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */
+  /**
+   * Fails the attempts of lost workers. If that is rejected or needs the disk, the next tick finds
+   * them again.
+   */
   void lost(List<PartitionState.Running> attempts) {
-    proposeAll(attempts, (batch, running) -> partition.load(running).ifPresent(batch::lose));
+    Runnable dryRun =
+        () -> {
+          attempts.forEach(partition::prefetchEnd);
+          prefetchRetention(attempts.size());
+        };
+    if (loader.isLoaded(dryRun, () -> {})) {
+      proposeAll(attempts, (batch, running) -> partition.load(running).ifPresent(batch::lose));
+    }
+  }
+
+  /** Expires tasks that have left the fair queue. Returns false if they are back in it. */
+  boolean expireDequeued(List<CollectionView.Found<TaskItem.OpenTask>> tasks) {
+    List<String> ids = tasks.stream().map(task -> task.item().id()).toList();
+    if (loader.isLoaded(() -> prefetchDrops(ids), () -> {})) {
+      return expired(ids);
+    }
+    for (int i = tasks.size() - 1; i >= 0; i--) {
+      partition.fairQueue.restore(tasks.get(i).key(), tasks.get(i).item());
+    }
+    return false;
   }
 
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */

@@ -258,10 +258,11 @@ final class TaskDispatcher {
    * @param expired expires the given tasks, and returns whether that succeeded
    * @return false if the call should be retried soon
    */
-  boolean dispatch(Predicate<List<String>> expired) {
+  boolean dispatch(Predicate<List<CollectionView.Found<TaskItem.OpenTask>>> expired) {
     Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
     CollectionView.WriteBatch draft = partition.items.batch();
-    List<String> late = new ArrayList<>();
+    boolean isStalled = false;
+    List<CollectionView.Found<TaskItem.OpenTask>> late = new ArrayList<>();
     List<PartitionState.Attempt> dispatched = new ArrayList<>();
     int together = partition.runTime.batchSize();
     DispatchLimiter limiter = new DispatchLimiter(partition);
@@ -273,11 +274,12 @@ final class TaskDispatcher {
         && late.size() < TaskMessage.MAX_TASKS) {
       Optional<CollectionView.Found<TaskItem.OpenTask>> next = partition.fairQueue.next();
       if (next.isEmpty()) {
+        isStalled = partition.fairQueue.isStalled();
         break;
       }
       TaskItem.OpenTask task = next.get().item();
       if (partition.isLate(next.get().key(), task)) {
-        late.add(task.id());
+        late.add(next.get());
         continue;
       }
       Worker worker = free.get();
@@ -294,7 +296,11 @@ final class TaskDispatcher {
     limiter.record(dispatched.size(), draft);
     boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
     boolean areOver = late.isEmpty() || expired.test(late);
-    return isDone && areOver && late.isEmpty() && allPromisedBytes <= MAX_PROMISED_BYTES;
+    return isDone
+        && !isStalled
+        && areOver
+        && late.isEmpty()
+        && allPromisedBytes <= MAX_PROMISED_BYTES;
   }
 
   private TaskItem.Claim claim(

@@ -42,6 +42,9 @@ final class TenantQueue {
   interface Source {
     List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max);
 
+    /** Returns whether {@link #read} need not wait for the disk. If not, loads the tasks. */
+    boolean isLoaded(String from, int max);
+
     /** Returns whether the task at a position is running, and so stored but not waiting. */
     boolean isClaimed(String position);
 
@@ -104,14 +107,26 @@ final class TenantQueue {
     return next.isEmpty() ? beyond : Optional.of(next.firstKey());
   }
 
-  /** Returns the position of the first task, reading it if necessary. */
+  /**
+   * Reads the first tasks if necessary, unless they are still on disk, and returns {@link #from}.
+   */
   Optional<String> first() {
     int few = Math.max(1, MAX_TASKS / source.queueCount() / PART);
     long maxBytes = Math.max(1, MAX_BYTES / source.queueCount());
-    while (next.size() < few && bytes < maxBytes && beyond.isPresent()) {
-      read(beyond.get(), Math.min(few, READ_BATCH));
+    int batch = Math.min(few, READ_BATCH);
+    while (next.size() < few
+        && bytes < maxBytes
+        && beyond.isPresent()
+        && source.isLoaded(beyond.get(), batch)) {
+      read(beyond.get(), batch);
     }
-    return next.isEmpty() ? Optional.empty() : Optional.of(next.firstKey());
+    return from();
+  }
+
+  /** Returns whether {@link #poll} need not wait for the disk, after a call of {@link #first}. */
+  boolean isFirstLoaded() {
+    return !next.isEmpty()
+        && (next.firstEntry().getValue().copy().isPresent() || source.isLoaded(next.firstKey(), 1));
   }
 
   private void read(String from, int few) {

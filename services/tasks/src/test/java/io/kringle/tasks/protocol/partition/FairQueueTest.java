@@ -31,6 +31,11 @@ final class FairQueueTest {
     int tasksRead;
 
     @Override
+    public boolean isLoaded(String from, int max) {
+      return true;
+    }
+
+    @Override
     public List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max) {
       reads++;
       List<CollectionView.Found<TaskItem.OpenTask>> found = new ArrayList<>();

@@ -1,0 +1,136 @@
+package io.kringle.tasks.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.KringleQueue;
+import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
+import io.kringle.testing.SimulatedMisses;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** New leaders work on tasks that are on disk, and no read blocks their nodes. */
+final class ColdBacklogTest {
+
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  private final SimulatedRing<Kringle> ring =
+      SimulatedRing.builder().nodes(3).seed(1).inlineHandlers().start();
+  private final List<Integer> started = new ArrayList<>();
+  private long readsAtStart;
+
+  @BeforeEach
+  void createQueue() {
+    ring.run(Duration.ofSeconds(10));
+    get(queue().create(1));
+  }
+
+  @AfterEach
+  void checkThatNoReadHasBlocked() {
+    assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+    ring.close();
+  }
+
+  @Test
+  void aBacklogRunsInOrder() {
+    enqueue(1_500, 100, number -> TaskOptions.DEFAULT);
+    restartCold();
+    work(1_500);
+
+    assertThat(started).isSorted();
+  }
+
+  @Test
+  void largeTasksOfSeveralTenantsRun() {
+    enqueue(120, 20_000, number -> TaskOptions.DEFAULT.tenant("tenant-" + number % 4));
+    restartCold();
+    work(120);
+
+    assertThat(started).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void delayedLanesRunInOrder() {
+    enqueue(200, 100, number -> TaskOptions.in("40s").lane("lane-" + number % 20));
+    restartCold();
+    work(200);
+
+    assertThat(started.stream().filter(number -> number % 20 == 7)).hasSize(10).isSorted();
+  }
+
+  @Test
+  void lateTasksExpire() {
+    enqueue(200, 100, number -> TaskOptions.DEFAULT.expireAfter("1s").lane("lane-" + number % 50));
+    restartCold();
+    work(0);
+    ring.run(Duration.ofSeconds(5));
+
+    assertThat(started).isEmpty();
+    assertThat(get(queue().status()).waiting()).isZero();
+  }
+
+  @Test
+  void aBacklogIsPurged() {
+    enqueue(600, 100, number -> TaskOptions.DEFAULT.lane("lane-" + number % 50));
+    restartCold();
+
+    assertThat(get(queue().purge())).isEqualTo(600);
+  }
+
+  @Test
+  void aStateIsBuiltFromSeveralMegabytes() {
+    enqueue(200, 20_000, number -> TaskOptions.DEFAULT);
+    queue()
+        .workAsync(
+            (task, context) -> {
+              started.add(started.size());
+              return new CompletableFuture<>();
+            },
+            200);
+    ring.await(() -> started.size() == 200, LIMIT);
+    restartCold();
+
+    assertThat(get(queue().status()).waiting()).isEqualTo(200);
+  }
+
+  private void enqueue(int count, int bytes, IntFunction<TaskOptions> options) {
+    String padding = " " + "x".repeat(bytes);
+    queue()
+        .enqueueAll(
+            IntStream.range(0, count)
+                .mapToObj(number -> new TaskRequest<>(number + padding, options.apply(number)))
+                .toList())
+        .forEach(this::get);
+  }
+
+  /** Waits until the rows that the leaders have loaded for their states are evicted again. */
+  private void restartCold() {
+    SimulatedMisses.restartCold(ring);
+    readsAtStart = SimulatedMisses.blockingReads(ring);
+    ring.run(Duration.ofSeconds(30));
+  }
+
+  private void work(int count) {
+    queue()
+        .work((task, context) -> started.add(Integer.parseInt(task, 0, task.indexOf(' '), 10)), 16);
+    ring.await(() -> started.size() >= count, LIMIT);
+  }
+
+  private KringleQueue<String> queue() {
+    return ring.node(0).tasks().queue("mail", String.class);
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    return ring.get(stage, LIMIT);
+  }
+}

@@ -1,0 +1,29 @@
+package io.kringle.testing;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+/** Lets the reads of a simulated ring miss the cache, for the tests of a feature. */
+public final class SimulatedMisses {
+
+  private static final long SEED_WITH_MISSES = 3;
+
+  private SimulatedMisses() {}
+
+  /** Restarts all members with empty caches, and returns before they have elected leaders. */
+  public static void restartCold(SimulatedRing<?> ring) {
+    IntStream.range(0, ring.size()).forEach(ring::crash);
+    for (int node = 0; node < ring.size(); node++) {
+      ring.member(node).directory().records().drawCacheMisses(SEED_WITH_MISSES, node);
+      ring.restart(node);
+    }
+    ring.run(Duration.ofMillis(1));
+  }
+
+  /** Returns the number of cache misses that would have blocked real nodes. */
+  public static long blockingReads(SimulatedRing<?> ring) {
+    return IntStream.range(0, ring.size())
+        .mapToLong(node -> ring.member(node).directory().records().blockingReads())
+        .sum();
+  }
+}
