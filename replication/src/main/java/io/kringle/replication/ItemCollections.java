@@ -109,7 +109,7 @@ public interface ItemCollections {
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
   /** Returns a new loader, for an activity that no request starts. */
-  Loader newLoader();
+  ItemLoader newLoader();
 
   /** Returns the budget that all in-memory state of this node's handlers shares. */
   LeaderMemory memory();
@@ -171,9 +171,9 @@ public interface ItemCollections {
 
     /**
      * Reads or names the items that a request, or without one {@link #onItemsFound}, will read, so
-     * that they are loaded from disk first. It is a {@linkplain Loader#isLoaded dry run}.
+     * that they are loaded from disk first. It is a {@linkplain ItemLoader#isLoaded dry run}.
      */
-    default void prefetch(Id collection, Optional<Message> request, Prefetcher items) {}
+    default void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {}
 
     /** Called when this node has gained or lost the leadership of some collections. */
     void onLeadershipChanged();
@@ -208,29 +208,6 @@ public interface ItemCollections {
     default List<Item> remainder(Id collection, int recoveries) {
       return List.of();
     }
-  }
-
-  /** Names items of a collection within a dry run. That is cheaper than to read them. */
-  @FunctionalInterface
-  interface Prefetcher {
-    /** Names one item, which need not exist. */
-    void item(String key);
-  }
-
-  /**
-   * Delays one activity of a handler until its items are in memory, because reading an item from
-   * disk blocks the node.
-   */
-  @FunctionalInterface
-  interface Loader {
-    /**
-     * Returns whether the activity may run now. If not, {@code retry} runs in a later step, unless
-     * the retry of an earlier call is still due.
-     *
-     * @param dryRun reads what the activity will read, of any collection, and must change nothing.
-     *     To it, an item that is not in memory is absent. It need not be called at all
-     */
-    boolean isLoaded(Runnable dryRun, Runnable retry);
   }
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Failure;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -72,8 +73,8 @@ public final class ReplicatedService<S extends ServiceState> {
   }
 
   /**
-   * Returns a context through which a {@linkplain ItemCollections.Loader#isLoaded dry run} reads a
-   * collection, without building its state; empty if this node does not lead it.
+   * Returns a context through which a {@linkplain ItemLoader#isLoaded dry run} reads a collection,
+   * without building its state; empty if this node does not lead it.
    */
   public Optional<ServiceContext> preview(Id collection) {
     return states.preview(kind.collection(collection));

@@ -5,6 +5,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -30,7 +32,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   private final StateCache<S> states;
   private final List<Class<? extends Message>> types;
   private final Alarm load;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
 
   RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
     this.host = host;
@@ -78,7 +80,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   }
 
   @Override
-  public void prefetch(Id collection, Optional<Message> request, ItemCollections.Prefetcher items) {
+  public void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {
     if (isOwn(collection)) {
       states.prefetch(collection, request.map(known -> (LeaderRequest<?>) known), items);
     }

@@ -3,7 +3,8 @@ package io.kringle.replication.service;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ServiceClient.Mode;
 import io.kringle.ring.Id;
@@ -44,7 +45,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   List<Id> fixed = List.of();
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
-  BiConsumer<LeaderRequest<?>, ItemCollections.Prefetcher> requestReads = (request, items) -> {};
+  BiConsumer<LeaderRequest<?>, ItemPrefetcher> requestReads = (request, items) -> {};
   boolean admitsAll;
 
   /**
@@ -227,15 +228,14 @@ public final class ServiceBuilder<S extends ServiceState> {
   }
 
   /**
-   * Defines the {@linkplain ItemCollections.Loader#isLoaded dry run} for a collection whose state
-   * is not built yet. The default reads its first megabyte.
+   * Defines the {@linkplain ItemLoader#isLoaded dry run} for a collection whose state is not built
+   * yet. The default reads its first megabyte.
    *
    * @param ofLoader reads what the loader will read
    * @param ofRequest stands in for {@link ServiceState#prefetch}
    */
   public ServiceBuilder<S> prefetch(
-      Consumer<ServiceContext> ofLoader,
-      BiConsumer<LeaderRequest<?>, ItemCollections.Prefetcher> ofRequest) {
+      Consumer<ServiceContext> ofLoader, BiConsumer<LeaderRequest<?>, ItemPrefetcher> ofRequest) {
     loaderReads = ofLoader;
     requestReads = ofRequest;
     return this;

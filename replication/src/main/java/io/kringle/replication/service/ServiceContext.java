@@ -3,7 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -94,8 +94,8 @@ public final class ServiceContext implements Scheduler {
   }
 
   /** Returns a new loader, whose retries end with the state. */
-  public ItemCollections.Loader newLoader() {
-    ItemCollections.Loader loader = host.collections.newLoader();
+  public ItemLoader newLoader() {
+    ItemLoader loader = host.collections.newLoader();
     return (dryRun, retry) -> loader.isLoaded(dryRun, () -> guard(retry));
   }
 

@@ -2,6 +2,7 @@ package io.kringle.replication.service;
 
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Placement;
 import io.kringle.replication.StorageSpace;
@@ -63,7 +64,7 @@ public final class ServiceHost {
   }
 
   /** Returns a new loader, for an activity that belongs to no single state. */
-  public ItemCollections.Loader newLoader() {
+  public ItemLoader newLoader() {
     return collections.newLoader();
   }
 

@@ -1,7 +1,8 @@
 package io.kringle.replication.service;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import java.util.Optional;
 
 /**
@@ -17,10 +18,10 @@ public interface ServiceState {
 
   /**
    * Reads or names the items that the handler of a request will read, so that the node need not
-   * block on the disk for them. It is a {@linkplain ItemCollections.Loader#isLoaded dry run} before
-   * {@link #check}.
+   * block on the disk for them. It is a {@linkplain ItemLoader#isLoaded dry run} before {@link
+   * #check}.
    */
-  default void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {}
+  default void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {}
 
   /** Called after each request, when its response is fixed or the request is held. */
   default void afterRequest(LeaderRequest<?> request) {}

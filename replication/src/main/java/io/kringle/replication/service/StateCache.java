@@ -2,6 +2,8 @@ package io.kringle.replication.service;
 
 import io.kringle.common.Alarm;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ServiceClient.Mode;
@@ -45,7 +47,7 @@ final class StateCache<S extends ServiceState> {
   private final Set<Id> unloaded = new LinkedHashSet<>();
 
   private final Alarm nextTurn;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
 
   StateCache(ServiceHost host, ServiceBuilder<S> definition, ServiceClient client) {
     this.host = host;
@@ -82,8 +84,7 @@ final class StateCache<S extends ServiceState> {
   }
 
   /** Makes the dry run of a request, or without one of a sweep. */
-  void prefetch(
-      Id collection, Optional<LeaderRequest<?>> request, ItemCollections.Prefetcher items) {
+  void prefetch(Id collection, Optional<LeaderRequest<?>> request, ItemPrefetcher items) {
     Loaded loaded = all.get(collection);
     boolean needsReceipts = request.isEmpty() || definition.mode(request.get()) == Mode.COMMAND;
     if (loaded != null) {

@@ -6,6 +6,8 @@ import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Placement;
@@ -88,7 +90,7 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
-  public Loader newLoader() {
+  public ItemLoader newLoader() {
     return collections.newLoader();
   }
 
@@ -158,7 +160,7 @@ public class ForwardingCollections implements ItemCollections {
           }
 
           @Override
-          public void prefetch(Id collection, Optional<Message> request, Prefetcher items) {
+          public void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {
             handler.prefetch(collection, request, items);
           }
 

@@ -12,7 +12,7 @@ import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.EncodedItem;
 import io.kringle.replication.service.LeaderRequest;
@@ -55,7 +55,7 @@ record IndexLeader(ServiceContext context) implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof UpdateIndex update) {
       items.item(TopicIndex.key(update.entry()));
     }

@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Suspension;
@@ -90,7 +91,7 @@ public final class CollectionService {
       return;
     }
     time(collection);
-    ItemCollections.Prefetcher items =
+    ItemPrefetcher items =
         key ->
             replica
                 .node

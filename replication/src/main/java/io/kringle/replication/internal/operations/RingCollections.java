@@ -7,6 +7,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Placement;
@@ -188,7 +189,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   }
 
   @Override
-  public Loader newLoader() {
+  public ItemLoader newLoader() {
     Prefetch prefetch = new Prefetch(node.storage);
     return (dryRun, retry) -> prefetch.isReady(from -> node.itemReader.dryRun(from, dryRun), retry);
   }

@@ -25,7 +25,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
@@ -136,12 +136,12 @@ final class CatalogLeader implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     prefetchItems(request, items);
   }
 
   /** Entries are in memory, but manifests and names are not. */
-  static void prefetchItems(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  static void prefetchItems(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof MoveName move) {
       items.item(Name.PREFIX + move.name());
     } else if (request instanceof ReadName read) {

@@ -12,7 +12,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.ReplicatedService;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ final class ArcCaches {
   private final Map<String, Account> accounts = new TreeMap<>();
   private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
   private final Alarm nextCheck;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
   private long bytes;
   private long budget;
 

@@ -9,7 +9,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.CollectionView.Found;
 import io.kringle.replication.service.ReplicatedService;
@@ -46,7 +46,7 @@ final class CacheServer {
   private final Map<LeaderTerm, ArcCaches> arcs = new LinkedHashMap<>();
 
   private final Alarm nextGrouping;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
 
   CacheServer(ServiceHost host, CachesConfig config) {
     this.host = host;

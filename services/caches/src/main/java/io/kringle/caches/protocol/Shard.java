@@ -15,7 +15,8 @@ import io.kringle.caches.messages.CacheMessage.Written;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView.Found;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -43,7 +44,7 @@ final class Shard implements ServiceState {
   final References references = new References();
   private final CacheServer server;
   private final LoadLeases leases;
-  private final ItemCollections.Loader sweepLoader;
+  private final ItemLoader sweepLoader;
   private boolean isSweeping;
 
   /** The loaded value that has no room, while its waiters are woken. */
@@ -71,7 +72,7 @@ final class Shard implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     prefetchItems(request, items);
     Optional<ArcCaches> arc = server.prefetchArc(context.term());
     if (request instanceof CacheMessage.Put put) {
@@ -84,7 +85,7 @@ final class Shard implements ServiceState {
   }
 
   /** Names the items of a request's key. */
-  static void prefetchItems(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  static void prefetchItems(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof CacheMessage.Keyed keyed) {
       items.item(CacheLayout.itemOf(keyed.key()));
       if (!(request instanceof CacheMessage.Get)) {

@@ -9,7 +9,7 @@ import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
@@ -94,13 +94,13 @@ final class ResponseCollection implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher prefetcher) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher prefetcher) {
     if (request instanceof Begin begin && requests.containsKey(begin.request())) {
       prefetchAnswer(request, prefetcher);
     }
   }
 
-  static void prefetchAnswer(LeaderRequest<?> request, ItemCollections.Prefetcher prefetcher) {
+  static void prefetchAnswer(LeaderRequest<?> request, ItemPrefetcher prefetcher) {
     if (request instanceof Begin begin) {
       prefetcher.item(ANSWER + begin.request());
     }

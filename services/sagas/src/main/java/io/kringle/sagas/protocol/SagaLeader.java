@@ -5,7 +5,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -245,11 +245,11 @@ final class SagaLeader implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     prefetchSaga(request, items);
   }
 
-  static void prefetchSaga(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  static void prefetchSaga(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof SagaMessage.StartSaga start) {
       SagaTable.prefetch(start.id(), items);
     } else if (request instanceof SagaMessage.FindSaga find) {

@@ -3,7 +3,7 @@ package io.kringle.sagas.protocol;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
@@ -132,7 +132,7 @@ final class SagaTable {
   }
 
   /** Names the record of a saga, and its input. */
-  static void prefetch(String id, ItemCollections.Prefetcher items) {
+  static void prefetch(String id, ItemPrefetcher items) {
     items.item(key(RECORD, id));
     items.item(payloadKey(id, INPUT));
   }

@@ -10,7 +10,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -50,7 +50,7 @@ public final class TallyFeature implements Feature {
     }
 
     @Override
-    public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+    public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
       items.item("count");
     }
 

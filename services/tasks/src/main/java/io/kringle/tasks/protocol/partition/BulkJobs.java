@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.ring.Message;
@@ -28,7 +28,7 @@ final class BulkJobs {
   private final PartitionState partition;
   private final TaskCompleter completer;
   private final Runnable progressed;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
 
   private Optional<Batches> batches = Optional.empty();
   private Optional<Failure> refusal = Optional.empty();

@@ -4,7 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
@@ -176,7 +176,7 @@ public final class PartitionLeader implements ServiceState {
   }
 
   @Override
-  public void prefetch(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     prefetchKeys(request, items);
     if (partition.metadata().limits().isPresent()) {
       items.item(PartitionKeys.START_LOG);
@@ -199,7 +199,7 @@ public final class PartitionLeader implements ServiceState {
   }
 
   /** Names the items whose keys follow from the request alone. */
-  private static void prefetchKeys(LeaderRequest<?> request, ItemCollections.Prefetcher items) {
+  private static void prefetchKeys(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof TaskMessage.Enqueue enqueue) {
       for (TaskMessage.NewTask task : enqueue.tasks()) {
         PartitionKeys.unique(task).ifPresent(items::item);

@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Message;
@@ -63,7 +63,7 @@ final class PartitionState implements TenantQueue.Source {
   private QueueItem.Metadata metadata;
 
   private final PartitionClocks.Clock clock;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
   private final Runnable onLoaded;
 
   /** A running task and its claim. */

@@ -4,7 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -46,7 +46,7 @@ final class ScheduleRunner {
 
   private final PartitionState partition;
   private final TaskQueries queries;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
   private final TaskCompleter completer;
   private final NavigableMap<String, Entry> byName = new TreeMap<>();
 

@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.TaskState;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
@@ -22,7 +22,7 @@ final class TaskCompleter {
   private final PartitionState partition;
   private final RetentionQueue outcomes;
   private final RetentionQueue dead;
-  private final ItemCollections.Loader loader;
+  private final ItemLoader loader;
 
   TaskCompleter(PartitionState partition) {
     this.partition = partition;

@@ -1,0 +1,17 @@
+package io.kringle.replication;
+
+/**
+ * Delays one activity of a handler until its items are in memory, because reading an item from disk
+ * blocks the node.
+ */
+@FunctionalInterface
+public interface ItemLoader {
+  /**
+   * Returns whether the activity may run now. If not, {@code retry} runs in a later step, unless
+   * the retry of an earlier call is still due.
+   *
+   * @param dryRun reads what the activity will read, of any collection, and must change nothing. To
+   *     it, an item that is not in memory is absent. It need not be called at all
+   */
+  boolean isLoaded(Runnable dryRun, Runnable retry);
+}
