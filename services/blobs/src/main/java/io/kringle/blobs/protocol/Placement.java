@@ -98,9 +98,13 @@ final class Placement {
     return world.now() - putPolledAt > PUT_TIMEOUT;
   }
 
-  /** Returns whether the blob has exactly the wanted copies. */
+  /**
+   * Returns whether the blob has exactly the wanted copies. An invisible blob wants none, but needs
+   * supervision until it is published or expires.
+   */
   boolean isSettled(Entry entry) {
-    return !isPutting()
+    return entry.isPublished()
+        && !isPutting()
         && entry.holders().size() == entry.copies()
         && entry.holders().stream().allMatch(each -> each.wasComplete() && !each.isSilent())
         && confirmedCopies(entry) == entry.copies();
@@ -157,14 +161,18 @@ final class Placement {
     }
   }
 
-  /** Gives nodes another chance after the repair delay, or sooner if the blob has no other. */
+  /**
+   * Gives nodes another chance after the repair delay, or sooner if the blob has no other. A failed
+   * download is final for a put, which would otherwise try the same nodes in turn for ever.
+   */
   private void forgive(boolean isLastResort) {
     passedOver
         .values()
         .removeIf(
             each -> {
               boolean isSoon = isLastResort && !each.is(CopyState.NO_SPACE);
-              return age(each) > (isSoon ? RESPONSE_TIMEOUT : config.repairDelay().toNanos());
+              return !(isPutting() && each.is(CopyState.FAILED))
+                  && age(each) > (isSoon ? RESPONSE_TIMEOUT : config.repairDelay().toNanos());
             });
   }
 

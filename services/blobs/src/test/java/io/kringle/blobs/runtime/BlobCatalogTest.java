@@ -4,6 +4,7 @@ import static io.kringle.KringleException.Kind.INVALID;
 import static io.kringle.KringleException.Kind.NOT_FOUND;
 import static io.kringle.KringleException.Kind.NO_SPACE;
 import static io.kringle.KringleException.Kind.REFUSED;
+import static io.kringle.KringleException.Kind.UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,6 +65,22 @@ class BlobCatalogTest extends BlobRing {
     assertThat(get(at((origin + 1) % 5).list("", 10)).blobs()).isEmpty();
 
     ring.restart(origin);
+    ring.await(this::areAllDisksEmpty, LIMIT);
+  }
+
+  @Test
+  void aPutThatLosesAllHoldersLeavesNothingAndDelaysNoLeave() {
+    start(4, 10);
+    int client = ring.addClient();
+    get(ring.joined(client));
+
+    KringleFuture<BlobInfo> put = at(client).put(Path.of("a"), BlobOptions.DEFAULT.copies(1));
+    // No member can download the content now.
+    disk(client).files.clear();
+    assertFails(UNAVAILABLE, put);
+    assertThat(areAllDisksEmpty()).isFalse();
+
+    get(ring.leave(nodes(node -> !disk(node).files.isEmpty()).get(0)));
     ring.await(this::areAllDisksEmpty, LIMIT);
   }
 
