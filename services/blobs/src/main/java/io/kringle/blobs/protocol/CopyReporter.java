@@ -127,6 +127,7 @@ final class CopyReporter implements Heartbeats.Listener {
   private void reportChanges(Runnable then) {
     if (isActive() && !isErased) {
       store.changedShards(
+          !hasListed,
           result ->
               result.proceed(
                   failure -> {},

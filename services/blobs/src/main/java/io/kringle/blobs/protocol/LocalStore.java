@@ -15,8 +15,13 @@ import java.util.function.Consumer;
  */
 public interface LocalStore {
 
-  /** Returns the shards whose copies may have changed since the last call; at first, all in use. */
-  void changedShards(Consumer<Result<BitSet>> done);
+  /**
+   * Returns the shards whose copies may have changed since the last call.
+   *
+   * @param includesUsed whether to add every shard that has a copy. The store outlives a restart of
+   *     the layers within their process, so a caller cannot assume that its first call is the first
+   */
+  void changedShards(boolean includesUsed, Consumer<Result<BitSet>> done);
 
   void list(int shard, Consumer<Result<List<LocalCopy>>> done);
 

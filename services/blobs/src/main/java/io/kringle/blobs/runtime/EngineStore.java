@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
 
   @Override
-  public void changedShards(Consumer<Result<BitSet>> done) {
-    deliver(engine.changedShards(), done);
+  public void changedShards(boolean includesUsed, Consumer<Result<BitSet>> done) {
+    deliver(engine.changedShards(includesUsed), done);
   }
 
   @Override

@@ -215,7 +215,7 @@ public final class MemoryEngine implements BlobEngine {
   }
 
   @Override
-  public CompletionStage<BitSet> changedShards() {
+  public CompletionStage<BitSet> changedShards(boolean includesUsed) {
     // Tests change the disk directly, so the changes are found by comparison.
     Map<Integer, List<LocalCopy>> now = new TreeMap<>();
     disk.files.forEach(
@@ -227,6 +227,9 @@ public final class MemoryEngine implements BlobEngine {
             shard ->
                 !now.getOrDefault(shard, List.of()).equals(seen.getOrDefault(shard, List.of())))
         .forEach(changed::set);
+    if (includesUsed) {
+      now.keySet().forEach(changed::set);
+    }
     return CompletableFuture.completedFuture(changed);
   }
 

@@ -7,6 +7,7 @@ import io.kringle.BlobOptions;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Stored;
 import io.kringle.blobs.runtime.disk.Purpose;
+import io.kringle.node.LayerRestart;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,21 @@ class UnlistedCopiesTest extends BlobRing {
     assertFails(NO_SPACE, at(0).put(Path.of("a")));
     run(60);
     assertThat(nodes(node -> disk(node).has(id))).containsExactly(1);
+  }
+
+  @Test
+  void aRestartWithinTheProcessForgetsNoCopy() {
+    start(3, 2);
+    BlobId id = plant(1, "a", Purpose.DURABLE);
+
+    get(LayerRestart.of(ring.node(1)));
+    run(10);
+    disk(2).isFull = true;
+    assertFails(NO_SPACE, at(0).put(Path.of("a")));
+    run(30);
+
+    assertThat(holders(id)).containsExactly(1);
+    assertThat(warnings()).singleElement().asString().contains("does not list: 1");
   }
 
   @Test

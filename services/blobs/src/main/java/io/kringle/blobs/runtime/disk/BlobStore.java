@@ -335,8 +335,14 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
-  /** Returns the shards of the catalog whose copies may have changed since the previous call. */
-  public BitSet takeChangedShards() {
+  /**
+   * Returns the shards of the catalog whose copies may have changed since the previous call, and on
+   * request all shards that have a copy.
+   */
+  public BitSet takeChangedShards(boolean includesUsed) {
+    if (includesUsed) {
+      files.values().forEach(this::noteChange);
+    }
     synchronized (changedShards) {
       BitSet taken = (BitSet) changedShards.clone();
       changedShards.clear();

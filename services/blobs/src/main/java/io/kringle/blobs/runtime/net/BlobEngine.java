@@ -68,11 +68,11 @@ public interface BlobEngine {
   CompletionStage<Void> erase(List<BlobId> ids);
 
   /**
-   * Returns the shards of the catalog in which a copy may have changed since the previous call. The
-   * first call includes the copies of earlier runs. Called when the node starts and then
-   * periodically, so it must create no directory or thread on a node without blobs.
+   * Returns the shards of the catalog in which a copy may have changed since the previous call, and
+   * on request all shards that have a copy. Called when the node starts and then periodically, so
+   * it must create no directory or thread on a node without blobs.
    */
-  CompletionStage<BitSet> changedShards();
+  CompletionStage<BitSet> changedShards(boolean includesUsed);
 
   /** Lists the copies of the blobs in one shard of the catalog. */
   CompletionStage<List<LocalCopy>> list(int shard);

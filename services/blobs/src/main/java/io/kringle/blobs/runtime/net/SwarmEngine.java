@@ -319,8 +319,8 @@ public final class SwarmEngine implements BlobEngine {
   }
 
   @Override
-  public CompletionStage<BitSet> changedShards() {
-    return query(new BitSet(), BlobStore::takeChangedShards);
+  public CompletionStage<BitSet> changedShards(boolean includesUsed) {
+    return query(new BitSet(), present -> present.takeChangedShards(includesUsed));
   }
 
   @Override

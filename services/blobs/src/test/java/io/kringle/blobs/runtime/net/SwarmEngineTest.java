@@ -229,8 +229,10 @@ class SwarmEngineTest {
     nodes.add(after);
     tracker.add(after.self());
 
-    assertThat(await(after.engine.changedShards()).stream()).containsExactly(Shards.of(blob.id()));
-    assertThat(await(after.engine.changedShards()).stream()).isEmpty();
+    int shard = Shards.of(blob.id());
+    assertThat(await(after.engine.changedShards(true)).stream()).containsExactly(shard);
+    assertThat(await(after.engine.changedShards(false)).stream()).isEmpty();
+    assertThat(await(after.engine.changedShards(true)).stream()).containsExactly(shard);
     assertGets(node(UNLIMITED), blob);
   }
 
