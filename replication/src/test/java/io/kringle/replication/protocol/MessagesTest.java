@@ -169,11 +169,14 @@ final class MessagesTest {
   private static ReplicationMessage outdated(Class<?> type, RaftGroup group) {
     List<Object> values = new ArrayList<>();
     for (RecordComponent component : type.getRecordComponents()) {
-      Object value =
-          component.getName().equals("arc")
-              ? Long.valueOf(group.replica.arc)
-              : PLAIN.getOrDefault(component.getType(), group.replica.configuration());
-      values.add(value);
+      Class<?> field = component.getType();
+      if (component.getName().equals("arc")) {
+        values.add(group.replica.arc);
+      } else if (field.isEnum()) {
+        values.add(field.getEnumConstants()[0]);
+      } else {
+        values.add(PLAIN.getOrDefault(field, group.replica.configuration()));
+      }
     }
     try {
       Class<?>[] types =
