@@ -30,8 +30,7 @@ final class SimulatedConnections {
   /** Idle connections are looked for this often, as in the real transport. */
   private static final long TICK = 1_000_000_000;
 
-  private final Simulation simulation;
-  private final SimulatedNode node;
+  private final Host node;
   private final ConnectionPolicy policy;
   private final NavigableMap<Id, Connection> connections = new TreeMap<>();
 
@@ -43,23 +42,39 @@ final class SimulatedConnections {
   private long nextTick;
   private long handshakes;
 
+  /** One instance of a node, as its connections see it. */
+  interface Host {
+    Id id();
+
+    long now();
+
+    /** Returns the node's connections, if they are limited. */
+    @Nullable SimulatedConnections limited();
+
+    /** Closes this end of a connection gracefully. */
+    void release(Id peer);
+
+    void afterRoundTrip(Id peer, Runnable step);
+
+    void declined(Peer member, List<Message> unsent);
+  }
+
   /** One end of a connection. Without {@code other}, it is a dial that gets no response. */
   private static final class Connection {
     final Peer peer;
-    final @Nullable SimulatedNode other;
+    final @Nullable Host other;
     long lastUse;
 
-    Connection(Peer peer, @Nullable SimulatedNode other, long lastUse) {
+    Connection(Peer peer, @Nullable Host other, long lastUse) {
       this.peer = peer;
       this.other = other;
       this.lastUse = lastUse;
     }
   }
 
-  SimulatedConnections(Simulation simulation, SimulatedNode node, int max) {
-    this.simulation = simulation;
+  SimulatedConnections(Host node, int max) {
     this.node = node;
-    this.policy = new ConnectionPolicy(max, simulation.now());
+    this.policy = new ConnectionPolicy(max, node.now());
   }
 
   void prefer(Supplier<Collection<Peer>> pinnedPeers, Supplier<Collection<Peer>> entries) {
@@ -76,7 +91,7 @@ final class SimulatedConnections {
   }
 
   private NavigableMap<Id, Connection> current() {
-    long now = simulation.now();
+    long now = node.now();
     if (now >= nextTick) {
       nextTick = now + TICK;
       connections.values().removeIf(connection -> now - connection.lastUse > IDLE_TIMEOUT);
@@ -89,7 +104,7 @@ final class SimulatedConnections {
   }
 
   boolean mayConnect(Id member) {
-    return policy.mayDial(member, current().size() + unsent.size(), simulation.now());
+    return policy.mayDial(member, current().size() + unsent.size(), node.now());
   }
 
   List<Peer> around(Id key, Predicate<Peer> usable) {
@@ -99,26 +114,26 @@ final class SimulatedConnections {
   }
 
   /** Dials an optional connection. {@code target} is null if the dial reaches no node. */
-  void connect(Peer member, @Nullable SimulatedNode target) {
-    policy.dialled(simulation.now());
+  void connect(Peer member, @Nullable Host target) {
+    policy.dialled(node.now());
     SimulatedConnections other = target == null ? null : target.limited();
-    if (other != null && !other.accepts(node.peer().id())) {
+    if (other != null && !other.accepts(node.id())) {
       handshakes++;
       List<Message> waiting = new ArrayList<>();
       unsent.put(member.id(), waiting);
       Runnable decline =
           () -> {
             unsent.remove(member.id());
-            policy.declined(member.id(), simulation.now());
+            policy.declined(member.id(), node.now());
             node.declined(member, waiting);
           };
-      simulation.schedule(2 * simulation.direct(node.peer().id(), member.id()), node, decline);
+      node.afterRoundTrip(member.id(), decline);
     }
   }
 
   private boolean accepts(Id dialler) {
     return isConnected(dialler)
-        || policy.tryAccept(connections.size(), simulation.now())
+        || policy.tryAccept(connections.size(), node.now())
         || ids(pinned).contains(dialler);
   }
 
@@ -129,26 +144,26 @@ final class SimulatedConnections {
   }
 
   /** Notes a message that this node sends. {@code target} is null if it reaches no node. */
-  void sent(Peer to, @Nullable SimulatedNode target) {
+  void sent(Peer to, @Nullable Host target) {
     Connection before = current().get(to.id());
     if (target == null && before != null) {
-      before.lastUse = simulation.now();
+      before.lastUse = node.now();
     } else if (use(to, target)) {
       handshakes++;
     }
   }
 
   /** Notes a message in either direction, and returns whether it has opened a connection. */
-  boolean use(Peer peer, @Nullable SimulatedNode other) {
+  boolean use(Peer peer, @Nullable Host other) {
     if (peer.isClient() || other == node) {
       return false;
     }
     Connection before = current().get(peer.id());
     if (before != null && before.other == other) {
-      before.lastUse = simulation.now();
+      before.lastUse = node.now();
       return false;
     }
-    connections.put(peer.id(), new Connection(peer, other, simulation.now()));
+    connections.put(peer.id(), new Connection(peer, other, node.now()));
     if (policy.isExceeded(connections.size())) {
       trim();
     }
@@ -165,7 +180,7 @@ final class SimulatedConnections {
       Connection closed = connections.get(surplus.id());
       node.release(surplus.id());
       if (closed != null && closed.other != null) {
-        closed.other.release(node.peer().id());
+        closed.other.release(node.id());
       }
     }
   }

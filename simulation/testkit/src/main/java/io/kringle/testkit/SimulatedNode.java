@@ -29,6 +29,7 @@ public final class SimulatedNode {
   private final RandomGenerator random;
   private final Clock clock;
   private final Map<Id, SimulatedLink> links = new LinkedHashMap<>();
+  private final ConnectionHost host = new ConnectionHost();
   private @Nullable SimulatedConnections limited;
   private @Nullable Inbound stack;
   private boolean up = true;
@@ -70,37 +71,21 @@ public final class SimulatedNode {
   }
 
   void limitConnections(int max) {
-    limited = new SimulatedConnections(simulation, this, max);
-  }
-
-  /** Returns the node's connections, if they are limited. */
-  @Nullable SimulatedConnections limited() {
-    return limited;
+    limited = new SimulatedConnections(host, max);
   }
 
   /** Notes a message for a peer. {@code target} is null if it reaches no node. */
   void useConnection(Peer to, @Nullable SimulatedNode target) {
     if (limited != null) {
-      limited.sent(to, target);
+      limited.sent(to, hostOf(target));
     }
     if (target != null && target.limited != null) {
-      target.limited.use(peer, this);
+      target.limited.use(peer, host);
     }
   }
 
-  /** Closes this end of a connection gracefully. */
-  void release(Id other) {
-    SimulatedLink link = links.get(other);
-    if (link != null) {
-      link.isReleased = true;
-    }
-    if (limited != null) {
-      limited.closed(other);
-    }
-  }
-
-  void declined(Peer member, List<Message> unsent) {
-    stack().declined(member, unsent);
+  private static SimulatedConnections.@Nullable Host hostOf(@Nullable SimulatedNode node) {
+    return node == null ? null : node.host;
   }
 
   void pauseUntil(long time) {
@@ -169,6 +154,44 @@ public final class SimulatedNode {
     return stack;
   }
 
+  private final class ConnectionHost implements SimulatedConnections.Host {
+    @Override
+    public Id id() {
+      return peer.id();
+    }
+
+    @Override
+    public long now() {
+      return simulation.now();
+    }
+
+    @Override
+    public @Nullable SimulatedConnections limited() {
+      return limited;
+    }
+
+    @Override
+    public void release(Id other) {
+      SimulatedLink link = links.get(other);
+      if (link != null) {
+        link.isReleased = true;
+      }
+      if (limited != null) {
+        limited.closed(other);
+      }
+    }
+
+    @Override
+    public void afterRoundTrip(Id other, Runnable step) {
+      simulation.schedule(2 * simulation.direct(peer.id(), other), SimulatedNode.this, step);
+    }
+
+    @Override
+    public void declined(Peer member, List<Message> unsent) {
+      stack().declined(member, unsent);
+    }
+  }
+
   private final class SimulatedWorld implements World, Links {
     @Override
     public Links links() {
@@ -199,7 +222,7 @@ public final class SimulatedNode {
     @Override
     public void connect(Peer member) {
       if (limited != null) {
-        limited.connect(member, simulation.reach(SimulatedNode.this, member));
+        limited.connect(member, hostOf(simulation.reach(SimulatedNode.this, member)));
       }
     }
 
