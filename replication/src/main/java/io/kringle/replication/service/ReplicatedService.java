@@ -63,6 +63,11 @@ public final class ReplicatedService<S extends ServiceState> {
     return host.collections.term(kind.collection(collection));
   }
 
+  /** Returns whether a collection that this node leads has items, without building its state. */
+  public boolean hasItems(Id collection) {
+    return !host.collections.items(kind.collection(collection), "", 1).isEmpty();
+  }
+
   /**
    * Runs an action on the state of a collection, which is built if necessary.
    *

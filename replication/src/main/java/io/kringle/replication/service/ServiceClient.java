@@ -92,6 +92,24 @@ public final class ServiceClient {
   }
 
   /**
+   * Passes on a command under an id that its origin has chosen, so that it takes effect once even
+   * if another node passes it on again. {@code done} runs exactly once.
+   */
+  public <R extends Message> void forward(
+      Id collection,
+      CommandId id,
+      LeaderRequest<R> command,
+      Duration timeout,
+      Consumer<Result<R>> done) {
+    host.collections.command(
+        kind.collection(collection),
+        id,
+        command,
+        timeout,
+        result -> done.accept(result.then(response -> ResponseTypes.cast(command, response))));
+  }
+
+  /**
    * Sends a request that also outlasts outages, suspension and a lack of space, for as long as it
    * is wanted. A command may take effect again if that outlasts its receipt, after ten minutes.
    *

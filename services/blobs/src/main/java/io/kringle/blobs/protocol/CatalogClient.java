@@ -26,6 +26,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceClient;
@@ -233,6 +234,16 @@ public final class CatalogClient {
 
   Async<NameState> readForLeader(String name) {
     return query(Shards.of(name), new ReadName(name), LEADER_TIMEOUT);
+  }
+
+  /** Passes the move of a name on to the name's shard, under the id of the origin's request. */
+  void forwardMove(BlobMessage.NameBlob request, Consumer<Result<NameState>> done) {
+    client.forward(
+        Shards.collection(Shards.of(request.name())),
+        new CommandId(request.requestId(), 1),
+        request.move(),
+        LEADER_TIMEOUT,
+        done);
   }
 
   Async<Found> lookupForLeader(BlobId id, boolean wantsManifest) {

@@ -167,8 +167,7 @@ final class CatalogServer {
     Id collection = Shards.collection(shard);
     Optional<LeaderTerm> term = leaders.term(collection);
     if (term.isPresent() && !term.get().equals(examined.get(shard))) {
-      if (!node.services().collections().items(collection, "", 1).isEmpty()
-          && !leaders.with(collection, leader -> {})) {
+      if (leaders.hasItems(collection) && !leaders.with(collection, leader -> {})) {
         return Optional.empty();
       }
       examined.put(shard, term.get());

@@ -1,20 +1,16 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.BlobMessage.MoveName;
 import io.kringle.blobs.messages.BlobMessage.NameBlob;
 import io.kringle.blobs.messages.BlobMessage.NameState;
 import io.kringle.blobs.messages.BlobMessage.Outcome;
 import io.kringle.blobs.messages.BlobMessage.RefreshName;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.CommandId;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
-import io.kringle.ring.Message;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -66,26 +62,17 @@ final class EntryNames {
   }
 
   private void forward(NameBlob request, OpenRequest<NameState> open) {
-    MoveName move = request.move();
-    context
-        .host()
-        .collections()
-        .command(
-            Shards.collection(Shards.of(move.name())),
-            new CommandId(request.requestId(), 1),
-            move,
-            CatalogClient.LEADER_TIMEOUT,
-            result -> context.guard(() -> moved(request, result, open)));
+    catalog.forwardMove(request, result -> context.guard(() -> moved(request, result, open)));
   }
 
-  private void moved(NameBlob request, Result<Message> result, OpenRequest<NameState> open) {
+  private void moved(NameBlob request, Result<NameState> result, OpenRequest<NameState> open) {
     BlobId id = request.id();
-    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof NameState state) {
-      read(id, request.name(), refreshed -> open.respond(state));
+    if (result instanceof Result.Ok<NameState> ok) {
+      read(id, request.name(), refreshed -> open.respond(ok.value()));
       return;
     }
     // A request with an unknown outcome expires instead, and its sender repeats it.
-    if (result instanceof Result.Failed<Message> failed
+    if (result instanceof Result.Failed<NameState> failed
         && failed.failure().kind() != Failure.Kind.OUTCOME_UNKNOWN) {
       open.complete(Result.failed(failed.failure()));
     }
