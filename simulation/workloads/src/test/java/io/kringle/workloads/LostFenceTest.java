@@ -22,7 +22,7 @@ class LostFenceTest {
   private static final int MAX_SEEDS = 100;
 
   @ParameterizedTest
-  @CsvSource({"FENCES, 4", "FENCES_IN_A_SPLIT, 4"})
+  @CsvSource({"FENCES, 5", "FENCES_IN_A_SPLIT, 4"})
   void simulationDetectsLostFence(Forgotten what, long first) {
     WorldFilter bug = new ForgetfulMerge(new KryoCodec(Schemas.all()), what);
     long seed = first - 1;

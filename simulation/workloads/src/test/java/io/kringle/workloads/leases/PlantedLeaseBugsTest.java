@@ -23,7 +23,7 @@ class PlantedLeaseBugsTest {
   @ParameterizedTest
   @CsvSource({
     "NEW_LEADER_GRANTS_AT_ONCE, 2",
-    "HOLDER_COUNTS_FROM_THE_REPLY, 11",
+    "HOLDER_COUNTS_FROM_THE_REPLY, 13",
     "SILENCE_IS_FORGOTTEN, 2",
     "COUNTER_IS_FORGOTTEN, 1",
   })

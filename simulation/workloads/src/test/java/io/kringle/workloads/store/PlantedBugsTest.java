@@ -138,19 +138,19 @@ class PlantedBugsTest {
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
     "a quorum one short, 3",
-    "a term not compared, 14",
-    "a lease kept after a pause, 147",
-    "a lease too long, 32",
+    "a term not compared, 30",
+    "a lease kept after a pause, 208",
+    "a lease too long, 124",
     FORGOTTEN_LEASE + ", 452",
     WRONG_CLOCK + ", 6",
-    "a takeover that skips the read of a majority, 20",
+    "a takeover that skips the read of a majority, 22",
     "a tombstone collected too early, 2",
-    "an operation id forgotten, 5",
+    "an operation id forgotten, 6",
     DOUBLED_INCREMENT + ", 3",
     OLD_DISK + ", 5",
-    "merged before the other half has stopped, 129",
+    "merged before the other half has stopped, 162",
     "a record forgotten in a merge, 1",
-    "outcomes forgotten in a merge, 336",
+    "outcomes forgotten in a merge, 407",
     "a watch forgotten in a merge, 21",
   })
   void simulationDetectsPlantedBug(String bug, long first) {

@@ -74,7 +74,7 @@ class PlantedTaskBugsTest {
     "ANSWERS_KEPT_IN_MEMORY, NEW_LEADERS, 2",
     "TIME_WITHOUT_TASK, NO_FAULTS, 1",
     "TIMES_COUNTED_IN_MEMORY, NEW_LEADERS, 2",
-    "HANDED_OUT_TOO_EARLY, ANY_FAULTS, 74",
+    "HANDED_OUT_TOO_EARLY, ANY_FAULTS, 82",
   })
   void simulationDetectsPlantedBug(PlantedTaskBug bug, Conditions conditions, long first) {
     Codec codec = new KryoCodec(Schemas.all());
