@@ -27,10 +27,10 @@ class PlantedTopicBugsTest {
 
   enum Planted {
     GAP_CHECK_FORGOTTEN(3),
-    SEQUENCE_RESTARTED(2),
+    SEQUENCE_RESTARTED(3),
     CONFIRMED_TOO_EARLY(7),
     ACCEPTOR_NOT_REMEMBERED(3),
-    ITEMS_FORGOTTEN_IN_A_MERGE(1);
+    ITEMS_FORGOTTEN_IN_A_MERGE(2);
 
     private final long first;
 
