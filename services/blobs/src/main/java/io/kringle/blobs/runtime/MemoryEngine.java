@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -53,6 +54,7 @@ public final class MemoryEngine implements BlobEngine {
   /** The files of a node, which outlive a crash. */
   public static final class Disk {
     final NavigableMap<BlobId, Stored> files = new TreeMap<>();
+    private final Set<BlobId> released = new HashSet<>();
     boolean isFull;
 
     /** Returns whether the disk has a complete copy. */
@@ -64,6 +66,11 @@ public final class MemoryEngine implements BlobEngine {
     public boolean hasDurable(BlobId id) {
       Stored file = files.get(id);
       return file != null && file.isComplete && file.marks.contains(Purpose.DURABLE);
+    }
+
+    /** Returns whether the disk has a durable copy, or had one until the catalog released it. */
+    public boolean hadDurable(BlobId id) {
+      return hasDurable(id) || released.contains(id);
     }
   }
 
@@ -186,6 +193,9 @@ public final class MemoryEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> release(BlobId id, Purpose purpose) {
+    if (purpose == Purpose.DURABLE && disk.hasDurable(id)) {
+      disk.released.add(id);
+    }
     Optional.ofNullable(disk.files.get(id)).ifPresent(file -> file.marks.remove(purpose));
     return CompletableFuture.completedFuture(null);
   }

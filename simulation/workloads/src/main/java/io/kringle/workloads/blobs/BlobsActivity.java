@@ -111,7 +111,9 @@ public final class BlobsActivity implements Activity {
   private void stored(String name, BlobInfo info, long beganNanos) {
     long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
     int members = context.fewestMembersSince(beganNanos);
-    if (copies < Math.max(info.copies(), Math.min(COPIES, members))) {
+    // A put reports the copies of its publication, and a holder may leave before the name is set.
+    long made = disks.values().stream().filter(disk -> disk.hadDurable(id(name))).count();
+    if (copies < Math.min(COPIES, members) || made < info.copies()) {
       context.fail(
           "the put of '%s' with %d copies in a ring of %d succeeded with %d, and reported %d"
               .formatted(name, COPIES, members, copies, info.copies()));
