@@ -5,7 +5,8 @@ package io.kringle.replication;
  *
  * @param text a key or a prefix; the empty prefix matches all keys
  * @param isPrefix whether {@code text} is a prefix
- * @param fromNow whether to skip the initial state
+ * @param fromNow whether to skip the initial state; a prefix watch may still get recent changes
+ *     from before it was opened
  * @param withValues whether events include values
  */
 public record WatchTarget(String text, boolean isPrefix, boolean fromNow, boolean withValues) {

@@ -5,17 +5,16 @@ import io.kringle.common.Ranges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import java.util.Optional;
 
 /**
  * Says that records may have changed, so that their watchers should poll.
  *
- * @param text a key; or, with an arc, a prefix of all the changed keys
- * @param arc the arc of the changed keys, if the hint does not name a single key
+ * @param text the changed key if {@code exact}, otherwise a prefix of all the changed keys
+ * @param arc the arc that had the keys
  * @param first a lower bound of the log index of each key's latest change
  * @param last the log index of the latest change
  */
-public record Hint(String text, Optional<Arc> arc, long first, long last) implements Message {
+public record Hint(String text, boolean exact, Arc arc, long first, long last) implements Message {
   /** The maximum length of a text. A prefix stands for a longer key. */
   public static final int MAX_TEXT = 128;
 
@@ -27,12 +26,12 @@ public record Hint(String text, Optional<Arc> arc, long first, long last) implem
 
   /** Whether a changed key may begin with the prefix. */
   public boolean mayBeginWith(String prefix) {
-    return text.startsWith(prefix) || (arc.isPresent() && prefix.startsWith(text));
+    return text.startsWith(prefix) || (!exact && prefix.startsWith(text));
   }
 
   /** Whether this key may have changed. */
   public boolean mayBe(String key) {
-    return arc.isPresent() ? key.startsWith(text) : key.equals(text);
+    return exact ? key.equals(text) : key.startsWith(text);
   }
 
   /** Whether all changed keys are internal ones. */
@@ -43,6 +42,6 @@ public record Hint(String text, Optional<Arc> arc, long first, long last) implem
   /** Returns an upper bound of the encoded size. */
   public int maxBytes() {
     int textBytes = text.chars().map(each -> each < 0x80 ? 1 : 3).sum();
-    return 24 + textBytes + (arc.isPresent() ? 2 * Id.BYTES : 0);
+    return 24 + textBytes + 2 * Id.BYTES;
   }
 }

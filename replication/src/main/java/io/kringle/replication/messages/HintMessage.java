@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -20,6 +21,14 @@ public sealed interface HintMessage extends ClientMessage {
     return Ranges.atMost("prefixes", MAX_PREFIXES, prefixes);
   }
 
+  /** The prefixes of a survey are looked up in storage. */
+  private static List<String> checked(List<String> prefixes, boolean isSurvey) {
+    if (isSurvey) {
+      prefixes.forEach(prefix -> FieldRanges.require(FieldRanges.validatePrefix(prefix)));
+    }
+    return checked(prefixes);
+  }
+
   /**
    * Asks a relay for a {@link Report} on the whole ring, and for pushes during the next seconds.
    *
@@ -33,18 +42,37 @@ public sealed interface HintMessage extends ClientMessage {
     }
   }
 
-  /** Asks for a {@link Report} on the ids of a cell, within a timeout. */
-  record Collect(Cell cell, List<String> prefixes, long timeoutMillis) implements HintMessage {
+  /**
+   * Asks the root which arcs may have records with a prefix, or recent changes of such records. The
+   * {@link Report} has a hint for each of them, and is collected after the request has arrived.
+   */
+  record Survey(String prefix) implements HintMessage {
+    public Survey {
+      checked(List.of(prefix), true);
+    }
+  }
+
+  /**
+   * Asks for a {@link Report} on the ids of a cell, within a timeout.
+   *
+   * @param isSurvey whether it answers a {@link Survey} of each prefix, instead of listing changes
+   */
+  record Collect(Cell cell, List<String> prefixes, boolean isSurvey, long timeoutMillis)
+      implements HintMessage {
     public Collect {
-      prefixes = checked(prefixes);
+      prefixes = checked(prefixes, isSurvey);
       Ranges.millis("timeoutMillis", timeoutMillis);
     }
   }
 
-  /** Asks the leader of an id for an {@link ArcReport}, and to push further hints to a cell. */
-  record CollectArc(Id at, Cell cell, List<String> prefixes) implements HintMessage {
+  /**
+   * Asks the leader of an id for an {@link ArcReport}. Except in a survey, the leader then pushes
+   * further hints to the cell.
+   */
+  record CollectArc(Id at, Cell cell, List<String> prefixes, boolean isSurvey)
+      implements HintMessage {
     public CollectArc {
-      prefixes = checked(prefixes);
+      prefixes = checked(prefixes, isSurvey);
     }
   }
 

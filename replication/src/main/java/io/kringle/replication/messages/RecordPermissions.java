@@ -30,6 +30,7 @@ final class RecordPermissions {
             ReadAll.class, all -> Requirement.each(all.keys(), RecordPermissions::read))
         .allowFromClients(WatchMessage.WatchRequest.class, watch -> read(watch.text()))
         .allowFromClients(HintMessage.Subscribe.class, RecordPermissions::subscribe)
+        .allowFromClients(HintMessage.Survey.class, survey -> read(survey.prefix()))
         .allowFromClients(ScanRequest.class, RecordPermissions::scan)
         .allowFromClients(WriteRequest.class, RecordPermissions::write)
         .allowFromClients(

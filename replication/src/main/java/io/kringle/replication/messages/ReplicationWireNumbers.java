@@ -210,7 +210,8 @@ public final class ReplicationWireNumbers {
         .addCarried(538, HintMessage.ArcReport.class)
         .addCarried(539, HintMessage.Raise.class)
         .addCarried(540, HintMessage.Notify.class)
-        .addCarried(541, HintMessage.Noted.class);
+        .addCarried(541, HintMessage.Noted.class)
+        .addCarried(542, HintMessage.Survey.class);
     // The features that own a collection or a ledger declare what its requests require.
     schema.allowFromAllClients(
         ClientMessage.Locate.class,

@@ -23,7 +23,8 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param hold whether to wait for a change if there is none
    * @param fromKey the key at which the first state of a prefix continues; it is sent in key order
    * @param lagMillis if positive, the watcher has all changes that are older than this when the
-   *     request is answered, even those after the index {@code after}
+   *     request is answered, even those after the index {@code after}. With {@link #FROM_NOW}, it
+   *     needs the later ones, or else a reset.
    */
   record WatchRequest(
       Id at,
@@ -47,6 +48,9 @@ public sealed interface WatchMessage extends ClientMessage {
 
     /** The value of {@code after} that requests only future changes. */
     public static final long FROM_NOW = -1;
+
+    /** An index below that of every change, since a log begins with an entry of its leader. */
+    public static final long LOG_START = 1;
 
     /** Returns the requested ids within {@code range}, which must contain {@link #at}. */
     public Arc within(Arc range) {

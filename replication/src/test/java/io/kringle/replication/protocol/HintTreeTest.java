@@ -193,6 +193,24 @@ final class HintTreeTest {
   }
 
   @Test
+  void aPollWithoutAnIndexIsResetIfTheHistoryIsTooShort() {
+    grow(3);
+    cluster.node(0).put("a1", "v");
+
+    assertThat(pollFromNow("a1", Duration.ofSeconds(10)).changes()).hasSize(1);
+    assertThat(pollFromNow("a1", Duration.ofMinutes(10)).reset()).isTrue();
+  }
+
+  private WatchMessage.WatchReply pollFromNow(String prefix, Duration lag) {
+    Id id = Id.ofKey(prefix);
+    long after = WatchMessage.WatchRequest.FROM_NOW;
+    Message poll =
+        new WatchMessage.WatchRequest(
+            id, id.next(), prefix, false, false, after, 0, false, "", lag.toMillis());
+    return (WatchMessage.WatchReply) cluster.node(0).askLeader(id, poll);
+  }
+
+  @Test
   void aNodeThatDistrustsRelaysAsksOnlyLeaders() {
     cluster.assembled = Replication::distrustRelays;
     grow(3);

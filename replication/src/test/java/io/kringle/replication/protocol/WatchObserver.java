@@ -37,6 +37,14 @@ final class WatchObserver implements WatchListener {
             });
   }
 
+  /** Returns a node whose leaves are so close together that its watches skip arcs. */
+  static Cluster.Node nodeThatSkipsArcs(Cluster cluster) {
+    return cluster.live().stream()
+        .filter(node -> node.ring.leafSet().sectors(2).size() > 1)
+        .findFirst()
+        .orElseThrow();
+  }
+
   void beSlow() {
     slow = true;
   }

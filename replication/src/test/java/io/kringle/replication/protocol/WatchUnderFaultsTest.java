@@ -33,22 +33,29 @@ final class WatchUnderFaultsTest {
   private static final int SEEDS = TestSize.of(5, 12);
   private static final int KEYS = 8;
   private static final int MAX_NODES = 8;
+  private static final int LARGE_RING = 40;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Test
   void everyWatchConvergesToStoredState() {
-    runSeeds(1);
+    runSeeds(SEEDS, 1, false);
   }
 
   /** Changes are so rare that the watches rest between them. */
   @Test
   void everyRestingWatchConvergesToStoredState() {
-    runSeeds(40);
+    runSeeds(SEEDS, 40, false);
   }
 
-  private static void runSeeds(int rarity) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      Run run = new Run(seed, rarity);
+  /** Most changes are the first in their arc, for which the watches have no index. */
+  @Test
+  void everyWatchInALargeRingConvergesToStoredState() {
+    runSeeds(TestSize.of(1, 6), 40, true);
+  }
+
+  private static void runSeeds(int seeds, int rarity, boolean isLarge) {
+    for (long seed = 1; seed <= seeds; seed++) {
+      Run run = new Run(seed, rarity, isLarge);
       try {
         run.run();
       } catch (RuntimeException | AssertionError failure) {
@@ -63,13 +70,18 @@ final class WatchUnderFaultsTest {
     final StringBuilder story = new StringBuilder();
     private final SplittableRandom random;
     private final int rarity;
+    private final boolean isLarge;
+    private final int keys;
     private final List<WatchObserver> observers = new ArrayList<>();
     private final Map<String, TreeMap<Long, Long>> acknowledged = new TreeMap<>();
     private boolean busy = true;
     private int values;
     private int fresh;
+    private int watcherNumber;
 
-    Run(long seed, int rarity) {
+    Run(long seed, int rarity, boolean isLarge) {
+      this.isLarge = isLarge;
+      this.keys = isLarge ? LARGE_RING : KEYS;
       this.rarity = rarity;
       random = new SplittableRandom(seed * 31);
       cluster =
@@ -83,8 +95,12 @@ final class WatchUnderFaultsTest {
     }
 
     private String key() {
-      int number = random.nextInt(KEYS);
+      int number = random.nextInt(keys);
       return (number % 2 == 0 ? "a" : "b") + number;
+    }
+
+    private Cluster.Node watcher() {
+      return cluster.node(watcherNumber);
     }
 
     private void note(String what) {
@@ -92,17 +108,21 @@ final class WatchUnderFaultsTest {
     }
 
     void run() {
-      cluster.grow(2 + random.nextInt(4));
-      cluster.run(Duration.ofSeconds(3));
+      cluster.grow(isLarge ? LARGE_RING : 2 + random.nextInt(4));
+      cluster.run(Duration.ofSeconds(isLarge ? 30 : 3));
+      if (isLarge) {
+        watcherNumber = WatchObserver.nodeThatSkipsArcs(cluster).number;
+        observers.add(new WatchObserver(watcher(), WatchTarget.prefix("a").changesOnly()));
+      }
       for (int i = 0; i < 4; i++) {
         write(random.nextInt(1_000) / rarity);
       }
       for (String prefix : List.of("", "a", "b")) {
-        observers.add(new WatchObserver(cluster.node(0), WatchTarget.prefix(prefix)));
+        observers.add(new WatchObserver(watcher(), WatchTarget.prefix(prefix)));
       }
       for (int i = 0; i < KEYS; i++) {
         String key = (i % 2 == 0 ? "a" : "b") + i;
-        observers.add(new WatchObserver(cluster.node(0), WatchTarget.key(key)));
+        observers.add(new WatchObserver(watcher(), WatchTarget.key(key)));
       }
       for (int i = 0; i < 12; i++) {
         misfortune();
@@ -124,9 +144,9 @@ final class WatchUnderFaultsTest {
     }
 
     private void compare() {
-      for (int i = 0; i < KEYS; i++) {
+      for (int i = 0; i < keys; i++) {
         String key = (i % 2 == 0 ? "a" : "b") + i;
-        Versioned now = cluster.node(0).get(key).fold(found -> found, failure -> null);
+        Versioned now = watcher().get(key).fold(found -> found, failure -> null);
         assertThat(now).as("the last read of %s", key).isNotNull();
         for (WatchObserver observer : observers) {
           boolean concerns =
@@ -197,7 +217,8 @@ final class WatchUnderFaultsTest {
     }
 
     private void misfortune() {
-      List<Cluster.Node> others = cluster.live().stream().filter(node -> node.number != 0).toList();
+      List<Cluster.Node> others =
+          cluster.live().stream().filter(node -> node.number != watcherNumber).toList();
       List<Cluster.Node> live = cluster.live();
       switch (random.nextInt(9)) {
         case 0, 1 -> {
@@ -236,7 +257,7 @@ final class WatchUnderFaultsTest {
           cluster.simulation.pause(paused, Duration.ofMillis(random.nextInt(6_000)));
         }
         default -> {
-          if (cluster.size() < MAX_NODES) {
+          if (isLarge || cluster.size() < MAX_NODES) {
             note("join " + cluster.size());
             cluster.add();
           }

@@ -141,6 +141,10 @@ class LyingClientTest {
         .map(Hint::text)
         .containsExactly(OWN + "k");
     assertDenied(liar.ask(subscribe("")));
+    assertThat(value(liar.ask(new HintMessage.Survey(OWN)), HintMessage.Report.class).hints())
+        .map(Hint::text)
+        .containsOnly(OWN);
+    assertDenied(liar.ask(new HintMessage.Survey("secret")));
     assertFails(
         Failure.Kind.REFUSED,
         liar.ask(

@@ -63,7 +63,7 @@ class PermissionMatrixTest {
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
       Hop Suspected Call PunchOffer PunchAnswer Adopt Refresh AskClient
-      ProbeResponse Accepted Declined AddAll Subscribe Heartbeat
+      ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat
       """;
 
   private static final ApiCoverage COVERAGE = new ApiCoverage();

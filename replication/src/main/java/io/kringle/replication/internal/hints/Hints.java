@@ -4,7 +4,6 @@ import io.kringle.replication.messages.Hint;
 import io.kringle.ring.Arc;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Creates and merges the hints of one arc. Merging loses precision, but never a change. */
@@ -14,8 +13,8 @@ public final class Hints {
   /** Returns the hint for one change. */
   public static Hint of(String key, Arc arc, long index) {
     return key.length() <= Hint.MAX_TEXT
-        ? new Hint(key, Optional.empty(), index, index)
-        : new Hint(Prefixes.cut(key, Hint.MAX_TEXT), Optional.of(arc), index, index);
+        ? new Hint(key, true, arc, index, index)
+        : new Hint(Prefixes.cut(key, Hint.MAX_TEXT), false, arc, index, index);
   }
 
   /** Returns at most {@code max} hints that include the changes of the given ones in an arc. */
@@ -29,7 +28,7 @@ public final class Hints {
   }
 
   private static Hint ofSameText(Hint a, Hint b, Arc arc) {
-    if (a.arc().isEmpty() && b.arc().isEmpty()) {
+    if (a.exact() && b.exact()) {
       return a.last() > b.last() ? a : b;
     }
     return ofRun(List.of(a, b), arc);
@@ -41,7 +40,8 @@ public final class Hints {
     }
     return new Hint(
         Prefixes.common(run.get(0).text(), run.get(run.size() - 1).text()),
-        Optional.of(arc),
+        false,
+        arc,
         run.stream().mapToLong(Hint::first).min().orElseThrow(),
         run.stream().mapToLong(Hint::last).max().orElseThrow());
   }

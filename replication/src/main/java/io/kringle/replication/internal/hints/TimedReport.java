@@ -29,6 +29,15 @@ public record TimedReport(Report report, long askedAt, long receivedAt) {
         span = Math.min(span, TimeUnit.MILLISECONDS.toNanos(gap.spanMillis()));
       }
     }
+    return startOf(span);
+  }
+
+  /** Returns the time at which a gap ends. */
+  public long since(Gap gap) {
+    return startOf(TimeUnit.MILLISECONDS.toNanos(gap.spanMillis()));
+  }
+
+  private long startOf(long span) {
     return receivedAt - span / 9 * 8;
   }
 

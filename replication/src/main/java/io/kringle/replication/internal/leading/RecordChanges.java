@@ -139,8 +139,9 @@ final class RecordChanges {
     Arc arc = request.within(replica.range());
     long after = request.after();
     boolean mayMiss = !request.exact() && after > 0 && after < replica.watermark().index();
+    boolean isUnplaced = after == WatchMessage.WatchRequest.FROM_NOW && request.lagMillis() > 0;
     // An index from the future stems from a log that a forced recovery has discarded.
-    if (mayMiss || after > replica.applied()) {
+    if (mayMiss || isUnplaced || after > replica.applied()) {
       return Optional.of(reply(arc, 0, false, true, List.of()));
     }
     if (after == WatchMessage.WatchRequest.FROM_NOW) {

@@ -259,7 +259,16 @@ public final class RecordService {
   }
 
   public void report(HintMessage.CollectArc request, Consumer<ClientMessage.Reply> done) {
-    readIndex(unlessRestoring(reply -> hints.report(request, leadership.ownStart(), reply)), done);
+    if (request.isSurvey()) {
+      ArcSurvey survey = new ArcSurvey(replica, request);
+      ReadQueue.Read read =
+          unlessRestoring(reply -> reply.accept(survey.answer(replica.node.storage)));
+      int bytes = request.prefixes().stream().mapToInt(String::length).sum();
+      inAnyOrder(bytes, survey::answer, () -> readIndex(read, done), done);
+    } else {
+      readIndex(
+          unlessRestoring(reply -> hints.report(request, leadership.ownStart(), reply)), done);
+    }
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */

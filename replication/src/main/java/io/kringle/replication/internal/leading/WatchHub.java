@@ -102,7 +102,7 @@ public final class WatchHub {
     if (isNews || !request.hold() || shares.getOrDefault(share, 0) >= free) {
       done.accept(reply);
     } else {
-      hold(share, request, done);
+      hold(share, skipped(request), done);
     }
   }
 
@@ -126,11 +126,13 @@ public final class WatchHub {
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
-  /** The index of a resting watch may be so old that it would cause a scan or a reset. */
+  /** A resting watch may have no index, or one so old that it would cause a scan or a reset. */
   private WatchMessage.WatchRequest skipped(WatchMessage.WatchRequest request) {
     long after = request.after();
-    boolean isOld = after < Math.max(replica.watermark().index(), replica.applied() - OLD_ENTRIES);
-    if (request.exact() || request.lagMillis() == 0 || after <= 0 || !isOld) {
+    boolean isOld =
+        after <= WatchMessage.WatchRequest.LOG_START
+            || after < Math.max(replica.watermark().index(), replica.applied() - OLD_ENTRIES);
+    if (request.exact() || request.lagMillis() == 0 || after == 0 || !isOld) {
       return request;
     }
     return request.startingAfter(

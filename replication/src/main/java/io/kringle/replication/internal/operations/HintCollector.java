@@ -57,9 +57,7 @@ final class HintCollector {
           knownArcs(cell.arc()), (part, answered) -> walk(request, part, deadline, answered), join);
     } else {
       Callbacks.<Cell, Report>gather(
-          cell.children(),
-          (child, answered) -> ask(child, request.prefixes(), timeout, answered),
-          join);
+          cell.children(), (child, answered) -> ask(child, request, timeout, answered), join);
     }
   }
 
@@ -70,10 +68,11 @@ final class HintCollector {
         && leaves.peers().stream().filter(leaf -> arc.contains(leaf.id())).count() < MAX_NODES;
   }
 
-  private void ask(Cell child, List<String> prefixes, Duration timeout, Consumer<Report> done) {
+  private void ask(Cell child, Collect request, Duration timeout, Consumer<Report> done) {
     node.routing.ask(
         child.centre(),
-        new Collect(child, prefixes, timeout.minus(MARGIN).toMillis()),
+        new Collect(
+            child, request.prefixes(), request.isSurvey(), timeout.minus(MARGIN).toMillis()),
         AskOptions.within(timeout),
         result ->
             done.accept(
@@ -100,7 +99,7 @@ final class HintCollector {
   private void walk(Collect request, Arc range, long deadline, Consumer<Report> done) {
     client.execute(
         range.from(),
-        new CollectArc(range.from(), request.cell(), request.prefixes()),
+        new CollectArc(range.from(), request.cell(), request.prefixes(), request.isSurvey()),
         deadline,
         result -> {
           if (!(result instanceof Result.Ok<ClientMessage.Reply> ok

@@ -20,6 +20,7 @@ import io.kringle.replication.messages.HintMessage.Raise;
 import io.kringle.replication.messages.HintMessage.Recall;
 import io.kringle.replication.messages.HintMessage.Report;
 import io.kringle.replication.messages.HintMessage.Subscribe;
+import io.kringle.replication.messages.HintMessage.Survey;
 import io.kringle.ring.Arc;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
@@ -42,6 +43,9 @@ public final class HintTree {
   /** Long enough for the round in progress and for the next. */
   private static final AskOptions SUBSCRIBE =
       new AskOptions(HintCollector.TIMEOUT.multipliedBy(2).plusSeconds(1), HintRelay.PERIOD);
+
+  /** Long enough for several rounds, in case many watches open at once. */
+  private static final AskOptions SURVEY = new AskOptions(Duration.ofSeconds(10), HintRelay.PERIOD);
 
   private static final AskOptions PUSH = AskOptions.within(Duration.ofSeconds(1));
   private static final long MARK_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -96,6 +100,9 @@ public final class HintTree {
         Subscribe.class, (delivery, request, to) -> serve(delivery.origin(), request, to::reply));
     node.routing.onDeliver(
         Collect.class, (delivery, request, to) -> collector.collect(request, to::reply));
+    Surveyor surveyor = new Surveyor(node, collector);
+    node.routing.onDeliver(
+        Survey.class, (delivery, request, to) -> surveyor.serve(request, to::reply));
     node.routing.onDeliver(Recall.class, (delivery, request, to) -> to.reply(recall(request)));
     node.routing.onDeliver(
         Raise.class,
@@ -138,7 +145,7 @@ public final class HintTree {
   private void collect(List<String> prefixes, Consumer<Optional<TimedReport>> done) {
     long askedAt = node.world.clock();
     collector.collect(
-        new Collect(Cell.ROOT, prefixes, HintCollector.TIMEOUT.toMillis()),
+        new Collect(Cell.ROOT, prefixes, false, HintCollector.TIMEOUT.toMillis()),
         report -> done.accept(Optional.of(new TimedReport(report, askedAt, node.world.clock()))));
   }
 
@@ -158,6 +165,12 @@ public final class HintTree {
               member -> node.routing.ask(member, request, SUBSCRIBE, timed(done)),
               () -> node.routing.ask(node.self().id(), request, SUBSCRIBE, timed(done)));
     }
+  }
+
+  /** Finds the arcs that a new watch must poll for the first state of a prefix. */
+  void survey(String prefix, Consumer<Result<TimedReport>> done) {
+    Survey request = new Survey(new Interest(List.of(prefix)).prefixes().get(0));
+    node.routing.ask(Cell.ROOT.centre(), request, SURVEY, timed(done));
   }
 
   private Consumer<Result<Message>> timed(Consumer<Result<TimedReport>> done) {

@@ -18,14 +18,13 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -36,16 +35,15 @@ import java.util.function.Predicate;
  * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
  * long as the {@link HintTree} reports on it, and is otherwise polled all the time.
  *
- * <p>Invariants: the ranges cover the watched ids exactly once; each range rests, has one poll in
- * flight, waits for its next, is parked, or waits for memory; at most {@value #MAX_BATCHES} replies
- * wait for the listener.
+ * <p>Invariants: each range rests, has one poll in flight, waits for its next, is parked, or waits
+ * for memory; at most {@value #MAX_BATCHES} replies wait for the listener.
  */
 final class OpenWatch implements Watch {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
-  /** The number of places at which a new watch begins to find the arcs of a large ring. */
+  /** The number of places at which a new watch polls at the same time. */
   private static final int MAX_SECTORS = 32;
 
   /** Longer than the tree needs to replace a node, or all watchers would poll all leaders then. */
@@ -61,10 +59,7 @@ final class OpenWatch implements Watch {
   private final WatchListener listener;
   private final Consumer<OpenWatch> whenAdmitted;
   private final Consumer<OpenWatch> whenClosed;
-  private final TreeMap<Id, WatchRange> ranges = new TreeMap<>();
-
-  /** The ranges that have not caught up yet. */
-  private final Set<WatchRange> unconfirmed = new LinkedHashSet<>();
+  private final WatchRanges ranges;
 
   /** The replies that wait for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
@@ -85,6 +80,7 @@ final class OpenWatch implements Watch {
   private Optional<Consumer<Result<Watch>>> admission = Optional.empty();
 
   private boolean isAdmitted;
+  private boolean isSurveying;
   private boolean isCurrent;
   private boolean isDelivering;
   private boolean isClosed;
@@ -118,21 +114,61 @@ final class OpenWatch implements Watch {
         what.isPrefix()
             ? node.ring.leafSet().sectors(MAX_SECTORS)
             : List.of(new Arc(id, id.next()));
-    long index = what.fromNow() ? WatchMessage.WatchRequest.FROM_NOW : 0;
-    parts.forEach(part -> ranges.put(part.from(), new WatchRange(part.from(), part.to(), index)));
-    unconfirmed.addAll(ranges.values());
+    this.ranges = new WatchRanges(parts, what.fromNow());
   }
 
   /**
-   * Sends the first poll, in a later step.
-   *
-   * @param awaitsReport whether a range that has caught up rests even before its first report
+   * Sends the first polls, in a later step. In a large ring, it asks only the arcs that it must.
    */
-  void begin(boolean awaitsReport) {
+  void begin(HintTree tree) {
+    long now = node.world.now();
+    long clock = node.world.clock();
+    boolean awaitsReport = what.isPrefix() && tree.isTrusted();
     if (awaitsReport) {
-      ranges.values().forEach(range -> range.reported(node.world.clock()));
+      ranges.all().forEach(range -> range.reported(clock));
     }
-    node.world.after(Duration.ZERO, this::pollAll);
+    if (!awaitsReport || !isRingLarge()) {
+      node.world.after(Duration.ZERO, this::pollAll);
+    } else if (what.fromNow()) {
+      node.world.after(Duration.ZERO, () -> beginWith(List.of(), now, clock));
+    } else {
+      isSurveying = true;
+      tree.survey(
+          what.text(),
+          result ->
+              beginWith(result.fold(OpenWatch::named, failure -> List.of(Arc.CIRCLE)), now, clock));
+    }
+  }
+
+  /** In a small ring, an index for each arc costs little, and needs no history at the leader. */
+  private boolean isRingLarge() {
+    return what.isPrefix() && node.ring.leafSet().sectors(2).size() > 1;
+  }
+
+  /** Returns the arcs that a survey has not shown to be empty. */
+  private static List<Arc> named(TimedReport survey) {
+    List<Arc> arcs = new ArrayList<>(survey.report().silent());
+    survey.report().gaps().forEach(gap -> arcs.add(gap.arc()));
+    survey.report().hints().forEach(hint -> arcs.add(hint.arc()));
+    return arcs;
+  }
+
+  /** One id is polled in any case. The reply admits a client, and may make the watch current. */
+  private void beginWith(List<Arc> arcs, long now, long clock) {
+    Id own = node.self().id();
+    List<Arc> polled = new ArrayList<>(arcs);
+    polled.add(new Arc(own, own.next()));
+    isSurveying = false;
+    ranges.skipAllBut(polled, now, clock);
+    ranges.all().forEach(range -> range.reported(node.world.clock()));
+    ranges.at(own).ifPresent(this::wake);
+    pollUnconfirmed();
+  }
+
+  private void pollUnconfirmed() {
+    if (!isSurveying) {
+      ranges.unconfirmed().stream().limit(MAX_SECTORS).toList().forEach(this::wake);
+    }
   }
 
   WatchTarget target() {
@@ -157,13 +193,15 @@ final class OpenWatch implements Watch {
 
   /** Passes hints to their ranges, and returns those. */
   private Set<WatchRange> note(List<Hint> hints) {
+    List<Hint> own = hints.stream().filter(this::concerns).toList();
+    if (isRingLarge()) {
+      own.forEach(hint -> ranges.isolate(hint.arc()));
+    }
     Set<WatchRange> hinted = new LinkedHashSet<>();
-    for (Hint hint : hints) {
-      if (concerns(hint)) {
-        for (WatchRange range : rangesOf(hint)) {
-          range.hint(hint.last());
-          hinted.add(range);
-        }
+    for (Hint hint : own) {
+      for (WatchRange range : rangesOf(hint)) {
+        range.hint(hint.last());
+        hinted.add(range);
       }
     }
     return hinted;
@@ -174,22 +212,32 @@ final class OpenWatch implements Watch {
     return what.isPrefix() ? hint.mayBeginWith(what.text()) && !isHidden : hint.mayBe(what.text());
   }
 
-  private List<WatchRange> rangesOf(Hint hint) {
-    return hint.arc()
-        .map(arc -> ranges.values().stream().filter(range -> range.arc().overlaps(arc)))
-        .orElseGet(() -> rangeOf(hint.text()).stream())
-        .toList();
+  private Collection<WatchRange> rangesOf(Hint hint) {
+    return hint.exact()
+        ? ranges.at(Id.ofKey(hint.text())).stream().toList()
+        : ranges.overlapping(hint.arc());
   }
 
   /** Polls the ranges that may have changed, and confirms the others. */
   void onReport(TimedReport report) {
-    note(report.report().hints());
+    boolean isLarge = isRingLarge();
+    if (isLarge) {
+      ranges.isolateUnproven(report);
+    }
+    Set<WatchRange> hinted = note(report.report().hints());
     boolean isDelivered = batches.isEmpty() && !isDelivering;
     long asOf = node.world.now() - (node.world.clock() - report.asOf());
-    for (WatchRange range : ranges.values()) {
+    Set<WatchRange> proven = new LinkedHashSet<>();
+    for (WatchRange range : ranges.all()) {
       if (range.took(report) && isDelivered) {
         range.freshAsOf(OptionalLong.of(asOf));
+        proven.add(range);
       }
+    }
+    if (isLarge) {
+      // Without its index, a range would be polled for each report that repeats a hint.
+      proven.removeAll(hinted);
+      ranges.coalesce(proven);
     }
     wake(WatchRange::isHinted);
   }
@@ -204,7 +252,7 @@ final class OpenWatch implements Watch {
   }
 
   private void wake(Predicate<WatchRange> isDue) {
-    ranges.values().stream().filter(isDue).toList().forEach(this::wake);
+    ranges.all().stream().filter(isDue).toList().forEach(this::wake);
   }
 
   private void wake(WatchRange range) {
@@ -314,11 +362,11 @@ final class OpenWatch implements Watch {
         .took(reply, sent.clock())
         .ifPresent(
             rest -> {
-              ranges.put(rest.from(), rest);
-              track(rest);
+              ranges.track(rest);
               poll(rest);
             });
-    track(range);
+    ranges.track(range);
+    pollUnconfirmed();
     List<WatchEvent> events = new ArrayList<>();
     if (reply.reset()) {
       isCurrent = false;
@@ -326,7 +374,7 @@ final class OpenWatch implements Watch {
       events.add(new WatchEvent.Reset(range.arc()));
     }
     reply.changes().forEach(change -> event(change).ifPresent(events::add));
-    if (!isCurrent && unconfirmed.isEmpty()) {
+    if (!isCurrent && ranges.unconfirmed().isEmpty()) {
       isCurrent = true;
       events.add(new WatchEvent.Current());
     }
@@ -341,14 +389,6 @@ final class OpenWatch implements Watch {
     memory.take(bytes);
     batches.add(new Batch(events, range, asOf, bytes));
     deliver();
-  }
-
-  private void track(WatchRange range) {
-    if (range.isConfirmed()) {
-      unconfirmed.remove(range);
-    } else {
-      unconfirmed.add(range);
-    }
   }
 
   private Optional<WatchEvent> event(WatchMessage.Change change) {
@@ -414,14 +454,7 @@ final class OpenWatch implements Watch {
 
   @Override
   public OptionalLong asOf(String key) {
-    return rangeOf(key).map(WatchRange::asOf).orElse(OptionalLong.empty());
-  }
-
-  private Optional<WatchRange> rangeOf(String key) {
-    Id id = Id.ofKey(key);
-    return Optional.ofNullable(ranges.floorEntry(id))
-        .map(Map.Entry::getValue)
-        .filter(range -> range.arc().contains(id));
+    return ranges.at(Id.ofKey(key)).map(WatchRange::asOf).orElse(OptionalLong.empty());
   }
 
   @Override

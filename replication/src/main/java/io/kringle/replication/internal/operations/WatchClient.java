@@ -56,7 +56,7 @@ public final class WatchClient {
     }
     OpenWatch watch = new OpenWatch(client, memory, what, listener, this::admitted, open::remove);
     open.add(watch);
-    watch.begin(what.isPrefix() && tree.isTrusted());
+    watch.begin(tree);
     return Result.ok(watch);
   }
 

@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks which changes a watcher has received from one leader's range of ids.
+ * Tracks which changes a watcher has received from a range of ids. While it is polled, it is cut
+ * down to one leader's.
  *
  * <p>Invariants: all changes up to {@code index} were delivered, and for the ids before {@code
  * done} and the keys before {@code doneKey} all changes up to {@code target}; without a target,
@@ -36,6 +37,9 @@ final class WatchRange {
 
   /** The highest index of the hints since the last poll was sent. */
   private long hinted = WatchMessage.WatchRequest.FROM_NOW;
+
+  /** Whether a change was received, which only the index keeps from being sent again. */
+  private boolean hasChanges;
 
   /** Whether a poll is in flight or waits to be sent. */
   boolean isPolling;
@@ -75,7 +79,8 @@ final class WatchRange {
   /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */
   Optional<WatchRange> took(WatchMessage.WatchReply reply, long sentAt) {
     Optional<WatchRange> rest =
-        reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply));
+        reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply.arcEnd()));
+    hasChanges |= !reply.changes().isEmpty();
     if (reply.reset()) {
       index = 0;
       target = 0;
@@ -101,16 +106,37 @@ final class WatchRange {
     return rest;
   }
 
-  private WatchRange cut(WatchMessage.WatchReply reply) {
-    WatchRange rest = new WatchRange(reply.arcEnd(), to, index);
+  /** Ends this range at an id, and returns the rest. */
+  WatchRange cut(Id at) {
+    WatchRange rest = new WatchRange(at, to, index);
     rest.target = target;
     rest.doneKey = doneKey;
     rest.confirmed = confirmed;
     rest.asOf = asOf;
     rest.completeAt = completeAt;
     rest.reportedAt = reportedAt;
-    to = reply.arcEnd();
+    rest.hasChanges = hasChanges;
+    to = at;
     return rest;
+  }
+
+  /** Whether it rests, and has never received a change. It then needs no index of its own. */
+  boolean isBlank() {
+    return !hasChanges && !isPolling;
+  }
+
+  /** Confirms a range without a poll, because it is owed nothing from before a clock's time. */
+  void skipTo(long clock, long noIndex) {
+    index = noIndex;
+    confirmed = true;
+    completeAt = clock;
+  }
+
+  /** Takes over the next range. Both must be blank, and complete up to the same time. */
+  void absorb(WatchRange next, long noIndex) {
+    to = next.to;
+    index = noIndex;
+    hinted = WatchMessage.WatchRequest.FROM_NOW;
   }
 
   /** Notes that a watched key may have changed at an index. */
@@ -133,12 +159,17 @@ final class WatchRange {
       return false;
     }
     reported(report.receivedAt());
-    if (confirmed && completeAt - report.since(arc) < 0) {
+    if (isBehind(report.since(arc))) {
       hint(Long.MAX_VALUE);
     }
     boolean isProof = confirmed && !isHinted() && report.asOf() - completeAt > 0;
     completeAt = isProof ? report.asOf() : completeAt;
     return isProof;
+  }
+
+  /** Whether it has caught up, but only to before a clock's time. */
+  boolean isBehind(long clock) {
+    return confirmed && completeAt - clock < 0;
   }
 
   void reported(long clock) {

@@ -52,8 +52,8 @@ public final class ScaleSimulation {
   }
 
   /**
-   * Opens the watches, each of which asks every arc once, and reports the virtual seconds that have
-   * passed. This is a cost of starting, so it is reported apart from the steady costs.
+   * Opens the watches, and reports the virtual seconds that have passed. This is a cost of
+   * starting, so it is reported apart from the steady costs.
    */
   public void prepare(LongConsumer progress) {
     long before = simulation.messages();

@@ -13,7 +13,7 @@ final class WatchWork implements Work {
   private final ScaleContext context;
   private final Deliveries changes = new Deliveries("change");
 
-  /** The nodes whose watches have not yet asked every arc. */
+  /** The nodes whose watches are not current yet. */
   private final Set<ScaleNode> catchingUp = new HashSet<>();
 
   WatchWork(ScaleContext context) {
