@@ -26,11 +26,11 @@ import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.tokens.TokenLookup;
-import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Placement;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;
@@ -383,9 +383,8 @@ public final class NodeStack implements ProtocolStack {
    */
   private Collection<Peer> pinnedPeers() {
     Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
-    for (ArcStatus arc : replication.records().arcs()) {
+    for (Placement arc : replication.collections().placements()) {
       arc.members().forEach(member -> pinnedPeers.put(member.id(), member));
-      arc.learners().forEach(learner -> pinnedPeers.put(learner.id(), learner));
     }
     ring.leafSet().peers().stream()
         .filter(ring::isBetweenMembers)

@@ -41,6 +41,13 @@ final class EventLoopWatchdog {
   private static final long REMEMBERED_NANOS = Duration.ofMinutes(1).toNanos();
   private static final double NANOS_IN_A_SECOND = 1e9;
   private static final long IDLE = 0;
+
+  /**
+   * How long a loop counts as starved without another look at its stack. Each look stops all
+   * threads of the JVM, which makes an overloaded machine slower still.
+   */
+  private static final long STARVED_NANOS = Duration.ofSeconds(10).toNanos();
+
   private static final Pattern LIBRARIES =
       Pattern.compile("(java|javax|jdk|sun|scala|akka|io\\.netty)\\.");
 
@@ -57,6 +64,7 @@ final class EventLoopWatchdog {
   // Guarded by this object.
   private long loggedAt;
   private long suppressed;
+  private long starvedAt;
   private long lastTick;
   private long lastSeen = IDLE;
 
@@ -104,6 +112,7 @@ final class EventLoopWatchdog {
     this.log = log;
     lastTick = nanos.getAsLong();
     loggedAt = lastTick - LOG_INTERVAL_NANOS;
+    starvedAt = lastTick - STARVED_NANOS;
   }
 
   /** Returns a watchdog for the event loop of a real node. */
@@ -196,8 +205,13 @@ final class EventLoopWatchdog {
         || thread.getState() != Thread.State.RUNNABLE) {
       return false;
     }
+    if (now - starvedAt < STARVED_NANOS) {
+      return true;
+    }
     StackTraceElement[] frames = thread.getStackTrace();
-    return frames.length > 0 && !frames[0].isNativeMethod();
+    boolean isStarved = frames.length > 0 && !frames[0].isNativeMethod();
+    starvedAt = isStarved ? now : starvedAt;
+    return isStarved;
   }
 
   private void held(long began, long time) {

@@ -145,6 +145,28 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
+  void stackOfStarvedLoopIsRarelyExamined() throws InterruptedException {
+    int[] samples = {0};
+    isStarved = true;
+    Thread loop =
+        new Thread(
+            () -> {
+              watch.begin(step("unlucky"), now);
+              pass(Duration.ofSeconds(15));
+            }) {
+          @Override
+          public StackTraceElement[] getStackTrace() {
+            samples[0]++;
+            return new StackTraceElement[] {new StackTraceElement("Busy", "run", "Busy.java", 1)};
+          }
+        };
+    loop.start();
+    loop.join();
+
+    assertThat(samples[0]).isEqualTo(2);
+  }
+
+  @Test
   void logsAtMostOneLinePerSecond() {
     for (int i = 0; i < 30; i++) {
       watch.begin(step("a message of kind " + i), now);

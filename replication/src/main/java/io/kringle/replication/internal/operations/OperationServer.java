@@ -206,7 +206,11 @@ public final class OperationServer {
     return groups.all().stream()
         .map(group -> group.replica)
         .filter(Replica::isAlive)
-        .map(here -> new Placement(here.range(), here.configuration().members()))
+        .map(
+            here ->
+                new Placement(
+                    here.range(),
+                    here.configuration().members().stream().map(node::current).toList()))
         .toList();
   }
 
