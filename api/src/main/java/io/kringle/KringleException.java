@@ -33,7 +33,10 @@ public class KringleException extends RuntimeException implements Cloneable {
     TOO_LARGE,
     /** An argument is malformed or out of range. */
     INVALID,
-    /** Every attempt of an update conflicted with another write. Nothing was written. */
+    /**
+     * Every attempt of an update or a transaction conflicted with another write. Nothing was
+     * written.
+     */
     RETRIES_EXHAUSTED,
     /** The value to increment is not a 64-bit decimal integer. Nothing was written. */
     NOT_A_NUMBER,

@@ -303,6 +303,84 @@ public interface KringleStore {
   }
 
   /**
+   * Runs a function as a transaction, which reads and writes up to {@value Transaction#MAX_KEYS}
+   * keys. Its writes take effect together or not at all, and only if nothing that it has read has
+   * changed. After a conflict the function runs again, up to 100 times. Transactions and the
+   * operations on single keys are strictly serializable together.
+   *
+   * <pre>{@code
+   * store.transact(tx -> {
+   *   if (!tx.get("emails/ann@example.com").isPresent()) {
+   *     tx.put("emails/ann@example.com", "ann");
+   *     tx.put("users/ann", "ann@example.com");
+   *   }
+   * }).await();
+   * }</pre>
+   *
+   * <p>A run that is going to conflict may see values that never existed together. If the function
+   * throws, its reads are validated: it runs again unless they were consistent. Otherwise the
+   * transaction fails with {@code REFUSED} and the exception as the cause, or with the exception
+   * itself if that is a {@link ServiceException}.
+   *
+   * <p>Fails with {@code INVALID} if the function uses no key, with {@code RETRIES_EXHAUSTED} after
+   * the last conflict, and with {@code UNAVAILABLE} if it has not begun to commit within ten times
+   * {@code kringle.store.timeout}. Nothing was written, unless the kind is {@code OUTCOME_UNKNOWN}
+   * or {@code CLOSED}; then everything or nothing was. In a {@linkplain #guardedBy(long) guarded}
+   * view, every write carries the token.
+   *
+   * @param function runs on a handler thread, even in the view of {@link #onLoop}. It may block,
+   *     and should have no other effects, because it may be called several times
+   * @see <a href="https://doi.org/10.1145/319566.319567">Kung, Robinson: On optimistic methods for
+   *     concurrency control (1981)</a>
+   */
+  default KringleFuture<Void> transact(Consumer<Transaction> function) {
+    Objects.requireNonNull(function, "the function is null");
+    return transactAndGet(
+            tx -> {
+              function.accept(tx);
+              return true;
+            })
+        .thenAccept(ignored -> {});
+  }
+
+  /**
+   * Runs a transaction like {@link #transact}, and returns the result of the run that was
+   * committed.
+   *
+   * @param function must not return null
+   */
+  <T> KringleFuture<T> transactAndGet(Function<Transaction, T> function);
+
+  /** Applies all writes if all conditions hold; see {@link #commit(Map, List, List)}. */
+  default KringleFuture<CommitResult> commit(
+      Map<String, WriteCondition> conditions, List<StoreWrite> writes) {
+    return commit(conditions, writes, List.of());
+  }
+
+  /**
+   * Checks conditions, reads keys and, if all conditions hold, applies writes, as one transaction.
+   * The limits and failures are those of {@link #transact}.
+   *
+   * <pre>{@code
+   * CommitResult result =
+   *     store
+   *         .commit(
+   *             Map.of("orders/7", WriteCondition.version(3)),
+   *             List.of(StoreWrite.delete("orders/7"), StoreWrite.put("archive/7", order)),
+   *             List.of())
+   *         .await();
+   * }</pre>
+   *
+   * @param conditions by key; the keys need not be written
+   * @param writes at most one for each key. The condition of a write is a condition of the whole
+   *     transaction, except that a delete does not require a value
+   * @param reads the keys whose entries the result includes. Without writes, this is a consistent
+   *     read of several keys
+   */
+  KringleFuture<CommitResult> commit(
+      Map<String, WriteCondition> conditions, List<StoreWrite> writes, List<String> reads);
+
+  /**
    * Atomically adds to a counter, and returns its new value. The key's leader applies the addition,
    * so concurrent increments never conflict. An increment takes effect once, even if the node has
    * to resend it to a new leader.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A put or a delete in a {@link KringleStore#writeAll} batch.
+ * A put or a delete in a {@link KringleStore#writeAll} batch, or in a {@link KringleStore#commit}.
  *
  * @param key the key
  * @param value the new value; empty to delete the current value. The array must not be modified
@@ -32,6 +32,11 @@ public record StoreWrite(
   public static StoreWrite delete(String key) {
     return new StoreWrite(
         key, Optional.empty(), WriteCondition.PRESENT, Optional.empty(), Optional.empty());
+  }
+
+  /** Returns a copy whose value expires after the given time, from 1 ms to 100 years. */
+  public StoreWrite withTimeToLive(Duration time) {
+    return new StoreWrite(key, value, condition, Optional.of(time), contentType);
   }
 
   /** Returns a copy with the given condition. */

@@ -21,6 +21,9 @@ public interface BackupService {
    * is the first page of a new section, which replaces the unfinished one. The finished sections
    * cover every id exactly once.
    *
+   * <p>In a ring that has used transactions, all snapshots are taken together, as a {@link
+   * Page#cut}. If one of those is lost, the whole backup starts again with a new cut.
+   *
    * @param cursor the previous page's {@link Page#next}; empty to start a backup
    * @param includesCaches whether the backup has the entries of caches; the first call decides
    * @return the page; fails with {@code OVERLOADED} if a leader already serves 8 backups
@@ -90,6 +93,8 @@ public interface BackupService {
    * @param missing whether the page stands for a whole section that could not be read
    * @param content the encoded data; must not be modified
    * @param next the cursor of the next page; empty at the end of the backup
+   * @param cut names the snapshots of all sections, if they were taken together. If it differs from
+   *     that of the previous page, all earlier pages are void
    */
   @SuppressWarnings("ArrayRecordComponent") // Justification: pages are large, and never compared.
   record Page(
@@ -99,5 +104,19 @@ public interface BackupService {
       boolean last,
       boolean missing,
       byte[] content,
-      Optional<String> next) {}
+      Optional<String> next,
+      Optional<String> cut) {
+
+    /** Creates a page that belongs to no cut. */
+    public Page(
+        String from,
+        String to,
+        boolean first,
+        boolean last,
+        boolean missing,
+        byte[] content,
+        Optional<String> next) {
+      this(from, to, first, last, missing, content, next, Optional.empty());
+    }
+  }
 }

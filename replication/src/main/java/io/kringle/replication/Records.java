@@ -109,6 +109,9 @@ public interface Records {
    */
   Result<Watch> watch(WatchTarget what, WatchListener listener);
 
+  /** Returns the operations that span several records. */
+  Transactions transactions();
+
   /** Asks the leader of a key for the status of its arc. */
   void locate(String key, Duration timeout, Consumer<Result<ArcStatus>> done);
 

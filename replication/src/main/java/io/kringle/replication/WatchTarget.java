@@ -26,7 +26,11 @@ public record WatchTarget(String text, boolean isPrefix, boolean fromNow, boolea
     return new WatchTarget(text, isPrefix, true, withValues);
   }
 
-  /** Returns a copy whose events exclude values. */
+  /**
+   * Returns a copy whose events exclude values. For a prefix, they then serve to invalidate a
+   * cache: they may repeat, and they announce the version that a transaction may be about to
+   * create.
+   */
   public WatchTarget withoutValues() {
     return new WatchTarget(text, isPrefix, fromNow, false);
   }

@@ -6,7 +6,9 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A request to change one record of the key-value store.
@@ -92,6 +94,18 @@ public record Write(
         : new Write(key, condition, value, timeToLive, contentType, edit, newToken);
   }
 
+  /** Returns this write with another condition and edit. */
+  public Write with(WriteCondition newCondition, Optional<Edit> newEdit) {
+    return new Write(key, newCondition, value, timeToLive, contentType, newEdit, token);
+  }
+
+  /** Returns the other keys that the write names, if it is a prepare. */
+  public List<String> relatedKeys() {
+    return edit.isPresent() && edit.get() instanceof Edit.Prepare prepare
+        ? Stream.concat(Stream.of(prepare.primary()), prepare.others().stream()).toList()
+        : List.of();
+  }
+
   /** Returns whether the write changes nothing but the fence. */
   public boolean isFenceOnly() {
     return is(Edit.RaiseFence.class) || is(Edit.RemoveFence.class);
@@ -106,6 +120,12 @@ public record Write(
   public boolean canYield(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Fenced fenced) {
       return token > 0 && token < fenced.fence();
+    }
+    if (is(Edit.Settle.class) || outcome instanceof WriteOutcome.Settled) {
+      return is(Edit.Settle.class) && outcome instanceof WriteOutcome.Settled;
+    }
+    if (outcome instanceof WriteOutcome.Contended || outcome instanceof WriteOutcome.TooLarge) {
+      return is(Edit.Prepare.class);
     }
     return outcome instanceof WriteOutcome.Conflict
         || (!isFenceOnly()

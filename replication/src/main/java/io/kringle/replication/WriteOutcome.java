@@ -28,4 +28,13 @@ public sealed interface WriteOutcome {
    * Records} reports this outcome as the failure {@code FENCED}.
    */
   record Fenced(long fence) implements WriteOutcome {}
+
+  /** A prepare had no effect, because another transaction has an intent or a turn at the key. */
+  record Contended() implements WriteOutcome {}
+
+  /** A prepare had no effect, because the record would have {@code bytes} with the intent. */
+  record TooLarge(int bytes) implements WriteOutcome {}
+
+  /** The outcome of {@link Edit.Settle}: whether the record had the intent, and it is committed. */
+  record Settled(boolean isCommitted) implements WriteOutcome {}
 }

@@ -22,6 +22,9 @@ final class BackupFormat {
   /** Starts a section, and discards an unfinished one; the payload is its range of ids. */
   static final byte SECTION = 'S';
 
+  /** Discards all earlier sections, because the backup has started again; blobs remain. */
+  static final byte RESTART = 'R';
+
   static final byte PAGE = 'P';
 
   /** Stands for a whole section that a partial backup lacks; the payload is its range of ids. */

@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  * same checks as a restore, and writes the last frame only if all of them pass.
  */
 final class BackupRun {
-  /** The maximum number of times that one section is started. */
+  /** The maximum number of times that one section, or the whole backup, is started. */
   private static final int MAX_ATTEMPTS = 10;
 
   private BackupRun() {}
@@ -35,12 +35,23 @@ final class BackupRun {
     BackupVerifier verifier = new BackupVerifier();
     Optional<String> cursor = Optional.empty();
     Optional<String> sectionStart = cursor;
+    Optional<String> cut = Optional.empty();
     int attempts = 0;
+    int cuts = 0;
     if (blobs.isPresent()) {
       blobs.get().writeListed(file, progress);
     }
     while (true) {
       BackupService.Page page = ring.read(cursor);
+      if (!page.cut().equals(cut)) {
+        if (++cuts > MAX_ATTEMPTS) {
+          throw interrupted("the backup", blobs);
+        }
+        cut = page.cut();
+        attempts = 0;
+        verifier = new BackupVerifier();
+        file.write(BackupFormat.RESTART, new byte[0]);
+      }
       if (page.missing()) {
         verifier.skipSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
         file.write(BackupFormat.MISSING, HexFormat.of().parseHex(page.from() + page.to()));
@@ -54,12 +65,7 @@ final class BackupRun {
       }
       if (page.first()) {
         if (++attempts > MAX_ATTEMPTS) {
-          throw CommandFailure.failed(
-              "the backup of the key range at %s was interrupted %d times; retry when the ring is stable%s"
-                  .formatted(
-                      page.from(),
-                      MAX_ATTEMPTS,
-                      blobs.isPresent() ? " and fewer blobs are deleted" : ""));
+          throw interrupted("the backup of the key range at " + page.from(), blobs);
         }
         verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
         file.write(BackupFormat.SECTION, HexFormat.of().parseHex(page.from() + page.to()));
@@ -68,7 +74,7 @@ final class BackupRun {
       file.write(BackupFormat.PAGE, page.content());
       if (blobs.isPresent() && !blobs.get().writeMissing(verifier, file, progress)) {
         // The snapshot describes a blob that is gone, and a newer snapshot will not.
-        cursor = sectionStart;
+        cursor = cut.isEmpty() ? sectionStart : Optional.empty();
         continue;
       }
       if (page.last()) {
@@ -91,5 +97,12 @@ final class BackupRun {
         blobs.map(BlobBackup::skipped).orElse(List.of()),
         blobs.map(BlobBackup::copied).orElse(0L),
         file.size());
+  }
+
+  private static CommandFailure interrupted(String what, Optional<BlobBackup> blobs) {
+    return CommandFailure.failed(
+        "%s was interrupted %d times; retry when the ring is stable%s"
+            .formatted(
+                what, MAX_ATTEMPTS, blobs.isPresent() ? " and fewer blobs are deleted" : ""));
   }
 }

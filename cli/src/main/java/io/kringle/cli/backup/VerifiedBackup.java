@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
 
 /** A backup file that has been read once from start to end, and found complete and intact. */
 final class VerifiedBackup {
-  private final BackupVerifier verifier = new BackupVerifier();
+  private BackupVerifier verifier = new BackupVerifier();
 
   /** The finished sections, by their position in the file. */
   private final BitSet finished = new BitSet();
@@ -67,6 +67,9 @@ final class VerifiedBackup {
         sections = Math.incrementExact(sections);
       } else if (frame.type() == BackupFormat.MISSING && payload.length == 2 * Id.BYTES) {
         verifier.skipSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
+      } else if (frame.type() == BackupFormat.RESTART) {
+        verifier = new BackupVerifier();
+        finished.clear();
       } else if (frame.type() == BackupFormat.PAGE) {
         verifier.page(payload);
       } else if (frame.type() == BackupFormat.FINISHED) {

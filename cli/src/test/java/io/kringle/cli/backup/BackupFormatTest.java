@@ -66,7 +66,8 @@ final class BackupFormatTest {
               List.of(),
               0,
               Optional.of("a/b"),
-              7));
+              7,
+              Optional.empty()));
   private static final Row CLOCK = BackupRows.clock(COLLECTION, 0);
   private static final Row ITEM =
       new Row(

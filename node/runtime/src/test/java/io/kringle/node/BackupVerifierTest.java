@@ -39,7 +39,8 @@ final class BackupVerifierTest {
   private static Row record(int rank, long version, Optional<Bytes> value) {
     return new Row(
         KEYS.get(rank),
-        new StoredState(0, 0, version, value, 0, 0, List.of(), 0, Optional.empty(), 0));
+        new StoredState(
+            0, 0, version, value, 0, 0, List.of(), 0, Optional.empty(), 0, Optional.empty()));
   }
 
   private static Row record(int rank) {

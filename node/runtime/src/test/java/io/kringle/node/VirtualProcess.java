@@ -18,7 +18,7 @@ import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

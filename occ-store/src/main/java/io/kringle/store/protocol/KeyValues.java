@@ -95,6 +95,14 @@ public interface KeyValues {
   void update(
       String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
 
+  /**
+   * Runs a transaction, and repeats its body after a conflict. It always reads from the ring.
+   *
+   * @param done receives what the committed run has decided, which may be a failure; {@code
+   *     UNAVAILABLE} after the time limit of an update; {@code RETRIES_EXHAUSTED}
+   */
+  <T> void transact(TransactionBody<T> body, Consumer<Result<TransactionBody.Committed<T>>> done);
+
   /** Computes a new value from the current one. May run several times, and must not block. */
   @FunctionalInterface
   interface Resolver {

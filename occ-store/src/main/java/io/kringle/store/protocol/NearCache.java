@@ -9,6 +9,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
@@ -176,6 +177,19 @@ public final class NearCache implements KeyValues {
   public void update(
       String key, AsyncResolver resolver, UpdateOptions how, Consumer<Result<Updated>> done) {
     store.update(key, resolver, how, tracked(key, updated -> Optional.of(updated.entry()), done));
+  }
+
+  @Override
+  public <T> void transact(
+      TransactionBody<T> body, Consumer<Result<TransactionBody.Committed<T>>> done) {
+    store.transact(
+        body,
+        result -> {
+          if (result instanceof Result.Ok<TransactionBody.Committed<T>> ok) {
+            ok.value().writes().forEach((key, written) -> onVersion(key, written.version()));
+          }
+          done.accept(result);
+        });
   }
 
   /** Registers an operation, and returns a callback that caches its entry before it completes. */

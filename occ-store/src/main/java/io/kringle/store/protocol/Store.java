@@ -18,6 +18,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Arc;
 import io.kringle.ring.World;
 import io.kringle.store.StoreConfig;
@@ -39,7 +40,7 @@ import java.util.function.Consumer;
  * call has returned, provided that the records guarantee the same.
  */
 public final class Store implements KeyValues {
-  /** The timeout of a whole update, as a multiple of the operation timeout. */
+  /** The timeout of a whole update or transaction, as a multiple of the operation timeout. */
   public static final int UPDATE_TIMEOUTS = 10;
 
   /** The maximum number of updates in flight; further updates fail with {@code OVERLOADED}. */
@@ -51,6 +52,7 @@ public final class Store implements KeyValues {
   private final int maxValueBytes;
   final UpdateQueues queues = new UpdateQueues();
   final DeferredCalls later;
+  public final TransactionLoad transactions = new TransactionLoad();
 
   private int updatesInFlight;
 
@@ -190,6 +192,18 @@ public final class Store implements KeyValues {
           done.accept(result);
         };
     new OptimisticUpdate(this, key, resolver, options, finish).enqueue();
+  }
+
+  @Override
+  public <T> void transact(
+      TransactionBody<T> body, Consumer<Result<TransactionBody.Committed<T>>> done) {
+    if (transactions.running >= TransactionLoad.MAX_RUNNING) {
+      String reason =
+          TransactionLoad.MAX_RUNNING + " transactions are already running; retry later";
+      fail(done, Failure.of(Failure.Kind.OVERLOADED, reason));
+    } else {
+      new OptimisticTransaction<>(this, body, done).begin();
+    }
   }
 
   private <T> void fail(Consumer<Result<T>> done, Failure failure) {

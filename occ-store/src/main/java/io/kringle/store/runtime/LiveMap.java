@@ -197,7 +197,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     }
   }
 
-  private Update<byte[]> encode(StoreEntry stored, Update<V> update) {
+  Update<byte[]> encode(StoreEntry stored, Update<V> update) {
     try {
       return stored.isPresent()
           ? update.map(value -> type.replace(stored.value().orElseThrow(), value))
@@ -264,7 +264,11 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     store.close();
   }
 
-  private String storeKey(String key) {
+  long token() {
+    return store.token();
+  }
+
+  String storeKey(String key) {
     return prefix + Arguments.key(key);
   }
 
@@ -280,7 +284,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .toList();
   }
 
-  private Optional<V> decode(String storeKey, Optional<byte[]> value) {
+  Optional<V> decode(String storeKey, Optional<byte[]> value) {
     try {
       return value.map(type::read);
     } catch (MalformedEntityException malformed) {

@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.CommitResult;
 import io.kringle.DeletedPage;
 import io.kringle.KeyPage;
 import io.kringle.KeyResult;
@@ -15,6 +16,7 @@ import io.kringle.StoreEntry;
 import io.kringle.StorePage;
 import io.kringle.StoreWatch;
 import io.kringle.StoreWrite;
+import io.kringle.Transaction;
 import io.kringle.TypeToken;
 import io.kringle.Update;
 import io.kringle.UpdateResult;
@@ -36,10 +38,13 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
 import io.kringle.store.protocol.KeyValues;
+import io.kringle.store.protocol.OneShotTransaction;
+import io.kringle.store.protocol.TransactionBody;
 import io.kringle.store.protocol.UpdateOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +60,7 @@ import java.util.stream.IntStream;
  * @param values selects a stack's store, or a cache in front of it
  * @param handlers runs watch listeners and the consumers of {@link #forEach}
  * @param updates runs update functions
+ * @param transactions runs the functions of transactions, which block
  * @param token the fencing token of every write; 0: none
  */
 record LiveStore(
@@ -63,6 +69,7 @@ record LiveStore(
     Function<ProtocolStack, KeyValues> values,
     Handlers handlers,
     Executor updates,
+    Executor transactions,
     PayloadTypes types,
     long token)
     implements KringleStore.Cached {
@@ -72,7 +79,8 @@ record LiveStore(
   @Override
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
-    return new LiveStore(calls, watches, values, loop, loop.concurrent(UPDATES), types, token);
+    return new LiveStore(
+        calls, watches, values, loop, loop.concurrent(UPDATES), transactions, types, token);
   }
 
   @Override
@@ -80,7 +88,7 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(calls, watches, values, handlers, updates, types, newToken);
+    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, newToken);
   }
 
   @Override
@@ -267,6 +275,37 @@ record LiveStore(
   }
 
   @Override
+  public <T> KringleFuture<T> transactAndGet(Function<Transaction, T> function) {
+    TransactionFunction<T> runs = new TransactionFunction<>(function, calls, token);
+    return calls
+        .<TransactionBody.Committed<T>>ask(
+            "transact",
+            runs::exception,
+            (stack, done) -> values.apply(stack).transact(runs.on(transactions, stack), done))
+        .thenApply(TransactionBody.Committed::result);
+  }
+
+  @Override
+  public KringleFuture<CommitResult> commit(
+      Map<String, WriteCondition> conditions, List<StoreWrite> writes, List<String> reads) {
+    return calls.validating(
+        () -> {
+          List<Write> guarded = writes.stream().map(each -> write(each).guardedBy(token)).toList();
+          OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
+          Optional<Failure> violation = body.violation();
+          if (violation.isPresent()) {
+            return calls.failed(ApiFailures.of(violation.get()));
+          }
+          return calls.ask(
+              "commit",
+              (stack, done) ->
+                  values
+                      .apply(stack)
+                      .transact(body, result -> done.accept(result.map(body::result))));
+        });
+  }
+
+  @Override
   public KringleFuture<Long> increment(String key, long delta) {
     return add(key, delta, Optional.empty());
   }
@@ -344,7 +383,14 @@ record LiveStore(
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
     return new LiveStore(
-        calls, watches, new NearCacheProvider(options), handlers, updates, types, token);
+        calls,
+        watches,
+        new NearCacheProvider(options),
+        handlers,
+        updates,
+        transactions,
+        types,
+        token);
   }
 
   @Override

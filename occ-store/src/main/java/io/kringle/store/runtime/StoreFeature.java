@@ -33,6 +33,8 @@ public final class StoreFeature implements Feature {
         "put",
         "write_all",
         "update",
+        "transact",
+        "commit",
         "increment",
         "set_expiry",
         "delete",
@@ -46,7 +48,10 @@ public final class StoreFeature implements Feature {
   @Override
   public Layer layer(LayerContext context) {
     StoreConfig config = context.settings().get(StoreConfig.class);
-    return new StoreLayer(context.world(), new Store(context.world(), context.records(), config));
+    return new StoreLayer(
+        context.world(),
+        new Store(context.world(), context.records(), config),
+        context.records().transactions());
   }
 
   @Override
@@ -59,6 +64,7 @@ public final class StoreFeature implements Feature {
             StoreLayer::store,
             context.handlers(),
             context.handlers().concurrent(LiveStore.UPDATES),
+            context.handlers().concurrent("the function of a transaction"),
             context.payloadTypes(),
             0),
         watches);

@@ -9,6 +9,7 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
+import io.kringle.replication.Transactions;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
@@ -255,6 +256,11 @@ final class FakeRecords implements Records {
   public Result<Watch> watch(WatchTarget what, WatchListener listener) {
     calls.add("watch " + what);
     return watches.open(what, listener);
+  }
+
+  @Override
+  public Transactions transactions() {
+    throw new UnsupportedOperationException("transactions are tested on a simulated ring");
   }
 
   @Override

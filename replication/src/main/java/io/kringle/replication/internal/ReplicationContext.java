@@ -48,6 +48,7 @@ public final class ReplicationContext {
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex;
+  public final KnownIntents intents = new KnownIntents();
   public final SetAsideReplicas setAside = new SetAsideReplicas(this);
   public final Replicas replicas;
 

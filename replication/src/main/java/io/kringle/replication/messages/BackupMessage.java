@@ -59,7 +59,7 @@ public sealed interface BackupMessage extends ClientMessage {
       for (Row row : rows) {
         if (row.value() instanceof StoredState stored) {
           StoredState state = stored.asOf(now, 0);
-          if (state.value().isPresent() || state.fence() > 0) {
+          if (state.isIndexed() || state.fence() > 0) {
             existing.add(new Row(row.key(), state));
           } else {
             highest = Math.max(highest, state.version());
@@ -75,7 +75,7 @@ public sealed interface BackupMessage extends ClientMessage {
   /**
    * Requests a page. Its encoding is also the cursor that clients hold.
    *
-   * @param backup drawn at the start; a node keeps one snapshot per backup
+   * @param backup drawn at the start; without a cut, a node keeps one snapshot per backup
    * @param at the first id of the section; for the first section, any id of its arc
    * @param end the id at which the backup ends; empty in the first section
    * @param after the last row that was read; empty to take a new snapshot
@@ -89,7 +89,7 @@ public sealed interface BackupMessage extends ClientMessage {
     }
   }
 
-  /** A storage key in a snapshot, whose number the leader has drawn. */
+  /** A storage key in a snapshot, whose number the leader has drawn; empty before the first row. */
   record Bookmark(long snapshot, String key) {}
 
   /** A page of the section {@code range}; {@code next} is empty on its last page. */

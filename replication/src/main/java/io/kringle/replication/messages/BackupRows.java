@@ -108,6 +108,7 @@ public final class BackupRows {
       return Names.isName(key)
           && fits(FieldRanges.bytes(key) + state.value().map(Bytes::size).orElse(0))
           && state.done().isEmpty()
+          && state.intent().isEmpty()
           && state.version() >= 0
           && state.expires() >= 0
           && state.fence() >= 0;

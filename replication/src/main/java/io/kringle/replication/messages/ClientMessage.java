@@ -52,6 +52,7 @@ public interface ClientMessage extends Message {
           NotLeader,
           Dropped,
           Busy,
+          Locked,
           OutOfSpace,
           NoMajority,
           Restoring {}
@@ -132,6 +133,9 @@ public interface ClientMessage extends Message {
 
   /** Rejects a request without effect, because too many are pending. */
   record Busy() implements MutationReply {}
+
+  /** Rejects a request without effect, because a transaction holds its key. */
+  record Locked() implements MutationReply {}
 
   /** Rejects a write without effect for lack of space; {@code message} names the limit. */
   record OutOfSpace(String message) implements MutationReply {}

@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.Edit;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.UpdateAttempt;
@@ -10,6 +11,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -83,9 +85,15 @@ public sealed interface RecordMessage extends ClientMessage {
    *     not remember them; 0: no information
    * @param update present if the write belongs to an update, which takes turns with the updates of
    *     other nodes and needs the current record after a conflict
+   * @param turn the turn of a transaction, which lets the write pass and ends with it; 0: none
    */
   record WriteRequest(
-      OpId op, Write write, long born, long endedBefore, Optional<UpdateAttempt> update)
+      OpId op,
+      Write write,
+      long born,
+      long endedBefore,
+      Optional<UpdateAttempt> update,
+      @Added(omitZero = true) long turn)
       implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
 
@@ -102,12 +110,12 @@ public sealed interface RecordMessage extends ClientMessage {
 
     /** Creates a request that belongs to no update. */
     public WriteRequest(OpId op, Write write, long born, long endedBefore) {
-      this(op, write, born, endedBefore, Optional.empty());
+      this(op, write, born, endedBefore, Optional.empty(), 0);
     }
 
     @Override
     public WriteRequest bornAt(long applied) {
-      return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update);
+      return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update, turn);
     }
 
     @Override
@@ -117,7 +125,9 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public int bytes() {
-      return ENVELOPE_BYTES + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
+      return write.is(Edit.Prepare.class)
+          ? ENVELOPE_BYTES + FieldRanges.bytes(write)
+          : ENVELOPE_BYTES + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
     }
   }
 
@@ -165,10 +175,18 @@ public sealed interface RecordMessage extends ClientMessage {
    * The reply to {@link ReadAll}, in request order.
    *
    * @param full whether keys were omitted for size; otherwise omitted keys are led elsewhere
+   * @param locked the positions of the keys that were omitted because they have an intent
    */
-  record ReadAllReply(List<At> found, boolean full) implements RecordMessage, Reply {
+  record ReadAllReply(List<At> found, boolean full, List<Integer> locked)
+      implements RecordMessage, Reply {
     public ReadAllReply {
       found = List.copyOf(found);
+      locked = Ranges.atMost("positions", Records.MAX_BATCH, locked);
+    }
+
+    /** Creates a reply without locked keys. */
+    public ReadAllReply(List<At> found, boolean full) {
+      this(found, full, List.of());
     }
 
     /** The record of the key at a position of the request, counted from 0. */
@@ -187,7 +205,9 @@ public sealed interface RecordMessage extends ClientMessage {
         }
         next = at.position() + 1;
       }
-      return next <= asked && !(full && found.isEmpty());
+      return next <= asked
+          && !(full && found.isEmpty())
+          && locked.stream().allMatch(position -> position >= 0 && position < asked);
     }
   }
 

@@ -5,6 +5,7 @@ import static io.kringle.common.access.Role.WRITE;
 
 import io.kringle.Names;
 import io.kringle.common.access.Grant;
+import io.kringle.replication.Edit;
 import io.kringle.replication.messages.RecordMessage.Read;
 import io.kringle.replication.messages.RecordMessage.ReadAll;
 import io.kringle.replication.messages.RecordMessage.ReadStale;
@@ -32,6 +33,8 @@ final class RecordPermissions {
         .allowFromClients(HintMessage.Subscribe.class, RecordPermissions::subscribe)
         .allowFromClients(HintMessage.Survey.class, survey -> read(survey.prefix()))
         .allowFromClients(ScanRequest.class, RecordPermissions::scan)
+        .allowFromClients(TransactionMessage.Observe.class, observe -> read(observe.key()))
+        .allowFromClients(TransactionMessage.Validate.class, validate -> read(validate.key()))
         .allowFromClients(WriteRequest.class, RecordPermissions::write)
         .allowFromClients(
             WriteAll.class, all -> Requirement.each(all.writes(), RecordPermissions::write));
@@ -66,6 +69,12 @@ final class RecordPermissions {
         Requirement.rule(
                 "for keys outside " + Names.INTERNAL, sender -> !request.write().isInternal())
             .and(Requirement.key(request.key(), WRITE));
+    if (request.write().is(Edit.Prepare.class)) {
+      // A leader that recovers the transaction writes to these keys on the client's behalf.
+      write =
+          write.and(
+              Requirement.each(request.write().relatedKeys(), key -> Requirement.key(key, WRITE)));
+    }
     // The conflict of an update returns the record.
     return request.update().isPresent() ? write.and(read(request.key())) : write;
   }

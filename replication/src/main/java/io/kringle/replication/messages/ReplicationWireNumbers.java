@@ -12,6 +12,7 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Transactions;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -20,6 +21,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.Merging;
@@ -199,6 +201,29 @@ public final class ReplicationWireNumbers {
         .addCarried(500, Receipt.class)
         .add(501, CommandId.class)
         .add(502, LedgerName.class)
+        .add(503, Edit.Prepare.class)
+        .add(504, Edit.Settle.class)
+        .add(505, WriteOutcome.Contended.class)
+        .add(506, WriteOutcome.TooLarge.class)
+        .add(507, WriteOutcome.Settled.class)
+        .add(508, Intent.class)
+        .add(509, Transactions.Turn.class)
+        .addCarried(510, TransactionMessage.Observe.class)
+        .addCarried(511, TransactionMessage.Observed.class)
+        .addCarried(512, TransactionMessage.Validate.class)
+        .addCarried(513, TransactionMessage.Validated.class)
+        .addCarried(514, ClientMessage.Locked.class)
+        .addCarried(515, CutMessage.CutRequired.class)
+        .addCarried(516, CutMessage.Pause.class)
+        .addCarried(517, CutMessage.Paused.class)
+        .addCarried(518, CutMessage.TakeSnapshot.class)
+        .addCarried(519, CutMessage.Held.class)
+        .addCarried(520, CutMessage.ReadDecision.class)
+        .addCarried(521, CutMessage.Decision.class)
+        .addCarried(522, CutMessage.Renew.class)
+        .addCarried(523, CutMessage.Renewed.class)
+        .add(524, CutMessage.Section.class)
+        .addCarried(525, CutMessage.Cursor.class)
         .addCarried(530, Cell.class)
         .addCarried(531, Hint.class)
         .addCarried(532, HintMessage.Subscribe.class)

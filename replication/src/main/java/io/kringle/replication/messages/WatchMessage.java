@@ -66,6 +66,11 @@ public sealed interface WatchMessage extends ClientMessage {
       return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey, lagMillis);
     }
 
+    /** Whether the watcher only needs to know which versions may be outdated, as a cache does. */
+    public boolean isInvalidation() {
+      return !exact && !values;
+    }
+
     public boolean matches(String key) {
       return exact ? key.equals(text) : KeyScan.matches(text, key);
     }

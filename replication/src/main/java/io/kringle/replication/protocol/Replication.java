@@ -99,7 +99,7 @@ public final class Replication {
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
   private final HintTree hints;
-  private final Records records;
+  private final RingRecords records;
   private final Ledgers ledgers;
   private final RingCollections collections;
   private final Backups backups;
@@ -143,7 +143,7 @@ public final class Replication {
     this.diskGossip = new DiskGossip(node);
     OperationClient client = new OperationClient(node, server);
     this.hints = new HintTree(client, groups);
-    this.records = new RingRecords(node, client, hints, groups.all());
+    this.records = new RingRecords(node, client, hints, groups);
     this.ledgers = new RingLedgers(client);
     this.collections = new RingCollections(client);
     this.backups = new RingBackups(node, client);
@@ -301,6 +301,7 @@ public final class Replication {
     merger.check();
     fencing.check();
     hints.tick();
+    records.transactions().recoverOverdue();
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();

@@ -33,7 +33,17 @@ final class BackupRowsTest {
     return new Row(
         key,
         new StoredState(
-            0, 0, version, Optional.of(value), 0, expires, List.of(), 0, Optional.empty(), fence));
+            0,
+            0,
+            version,
+            Optional.of(value),
+            0,
+            expires,
+            List.of(),
+            0,
+            Optional.empty(),
+            fence,
+            Optional.empty()));
   }
 
   private static Row head(long first, long last, long total) {

@@ -14,7 +14,7 @@ import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.Step;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 
 /** The routes for backup and restore. Even reading is a POST, so that the audit log records it. */
 public final class BackupRoutes implements RouteProvider {
-  private static final int MAX_CURSOR_BYTES = 64 * 1024;
+  /** The cursor of a cut has about 70 bytes for each arc. */
+  private static final int MAX_CURSOR_BYTES = 1_000 * 1024;
 
   private static final List<Parameter> PLAN =
       List.of(

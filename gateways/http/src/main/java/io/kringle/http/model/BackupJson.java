@@ -19,16 +19,24 @@ public final class BackupJson {
       boolean last,
       boolean missing,
       String base64,
-      Optional<String> next) {
+      Optional<String> next,
+      Optional<String> cut) {
     public static Page of(BackupService.Page page) {
       String content = Base64.getEncoder().encodeToString(page.content());
       return new Page(
-          page.from(), page.to(), page.first(), page.last(), page.missing(), content, page.next());
+          page.from(),
+          page.to(),
+          page.first(),
+          page.last(),
+          page.missing(),
+          content,
+          page.next(),
+          page.cut());
     }
 
     public BackupService.Page toApi() {
       return new BackupService.Page(
-          from, to, first, last, missing, Base64.getDecoder().decode(base64), next);
+          from, to, first, last, missing, Base64.getDecoder().decode(base64), next, cut);
     }
   }
 

@@ -5,7 +5,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.replication.protocol.Redundancy;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.DamagedStorageException;

@@ -1,7 +1,7 @@
 package io.kringle.node.files;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.StorageProvider;

@@ -7,7 +7,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

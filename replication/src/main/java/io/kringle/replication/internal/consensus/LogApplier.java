@@ -3,6 +3,7 @@ package io.kringle.replication.internal.consensus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Edit;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.hints.Hints;
 import io.kringle.replication.internal.machine.LedgerMachine;
@@ -12,6 +13,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.ring.Arc;
@@ -167,10 +169,17 @@ public final class LogApplier {
         reply -> effects.outcomes().add(new Outcome(index, reply));
     boolean isIntact = true;
     if (entry instanceof Entry.Put put) {
+      boolean hadTransactions = machine.watermark().hasTransactions();
       Optional<ClientMessage.Reply> reply = machine.apply(index, put, configuration);
+      if (machine.watermark().hasTransactions() != hadTransactions) {
+        replica.metaChanged();
+      }
       reply.ifPresent(outcomes);
       isIntact = reply.isPresent();
-      compaction.applied(put.write().value().map(Bytes::size).orElse(0));
+      compaction.applied(
+          put.write().is(Edit.Prepare.class)
+              ? FieldRanges.bytes(put.write())
+              : put.write().value().map(Bytes::size).orElse(0));
     } else if (entry instanceof Entry.AddItems items) {
       Optional<List<ClientMessage.MutationReply>> replies =
           machine.ledgers.apply(index, items, configuration.arc());
@@ -214,7 +223,9 @@ public final class LogApplier {
       List<RecordMachine.Touched> touched = machine.drain(batch);
       Arc arc = replica.range();
       node.history.add(
-          arc, touched.stream().map(it -> Hints.of(it.key(), arc, it.state().changed())).toList());
+          arc,
+          touched.stream().map(it -> Hints.of(it.key(), arc, it.state().announced())).toList());
+      touched.forEach(it -> node.intents.note(it.key(), it.state()));
       effects.touched().addAll(touched);
       machine.ledgers.drain(effects.added(), effects.kept());
       node.storage.commitReplayable(batch, replica::checked);

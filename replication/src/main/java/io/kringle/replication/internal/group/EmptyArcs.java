@@ -92,7 +92,7 @@ public final class EmptyArcs {
         new Configuration(
             range.from(), range.to(), first, List.of(node.self()), List.of(), Optional.of(fence));
     TombstoneWatermark watermark =
-        new TombstoneWatermark(0, epochs.version(), Optional.empty(), epochs);
+        new TombstoneWatermark(0, epochs.version(), Optional.empty(), epochs, false);
 
     LOG.warn("Declaring the key range {} empty, because it has lost all its replicas", range);
     node.history.interrupt(range);

@@ -40,7 +40,7 @@ final class ExpiryQueue {
 
   void update(String key, StoredState state) {
     forget(key);
-    if (state.expires() != 0 && state.value().isPresent()) {
+    if (state.expires() != 0 && state.value().isPresent() && state.intent().isEmpty()) {
       dueAt.put(key, state.expires());
       order.add(new Due(state.expires(), key));
       if (order.size() > CAPACITY) {

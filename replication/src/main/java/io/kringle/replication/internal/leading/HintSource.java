@@ -111,7 +111,7 @@ final class HintSource {
     if (node.world.now() - askedAt < LIFETIME.toNanos()) {
       for (RecordMachine.Touched record : touched) {
         if (interest.covers(record.key())) {
-          queue.add(Hints.of(record.key(), replica.range(), record.state().changed()));
+          queue.add(Hints.of(record.key(), replica.range(), record.state().announced()));
         }
       }
     }

@@ -3,12 +3,15 @@ package io.kringle.replication.internal.leading;
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -21,6 +24,7 @@ final class KeyPageReader {
   private final Arc ids;
   private final int limit;
   private final List<KeyScan.Listed> found = new ArrayList<>();
+  private final List<String> locked = new ArrayList<>();
   private int count;
 
   /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
@@ -75,18 +79,51 @@ final class KeyPageReader {
       expired.add(key);
       return false;
     }
+    if (state.intent().isPresent()) {
+      locked.add(key);
+    } else {
+      add(key, state.versioned(now));
+    }
+    return true;
+  }
+
+  private void add(String key, Versioned record) {
     count++;
     if (!request.countOnly()) {
-      Bytes value = request.keysOnly() ? Bytes.EMPTY : state.value().orElseThrow();
+      Bytes value = request.keysOnly() ? Bytes.EMPTY : record.value().orElseThrow();
       found.add(
           new KeyScan.Listed(
               key,
-              state.version(),
+              record.version(),
               value,
-              state.contentType(),
-              state.timeToLive(now),
-              state.fence()));
+              record.contentType(),
+              record.timeToLive(),
+              record.fence()));
     }
-    return true;
+  }
+
+  /** Returns the keys that the page omits because they have an intent. */
+  List<String> locked() {
+    return locked;
+  }
+
+  /** Completes the page with the replies to reads of the {@link #locked} keys. */
+  ClientMessage.Reply complete(RecordMessage.KeyPage page, List<ClientMessage.Reply> replies) {
+    for (int i = 0; i < replies.size(); i++) {
+      if (!(replies.get(i) instanceof RecordMessage.ReadReply record)) {
+        return replies.get(i);
+      }
+      if (record.value().isPresent()) {
+        add(locked.get(i), record.versioned());
+      }
+    }
+    found.sort(Comparator.comparing(KeyScan.Listed::key, KeyScan.ORDER));
+    // A value may have grown since the walk.
+    boolean fits =
+        found.size() <= 1
+            || found.stream().mapToLong(KeyScan.Listed::bytes).sum() <= ReadReplies.MAX_BYTES;
+    return fits
+        ? new RecordMessage.KeyPage(found, count, page.end(), page.next())
+        : new ClientMessage.Locked();
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
@@ -15,8 +16,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Visits the records with a value in key order, by the node's key index, as far as one reply can
- * hold them. The index also has the keys of other arcs, and of dropped ones; they are skipped.
+ * Visits the records with a value or an intent in key order, by the node's key index, as far as one
+ * reply can hold them. The index also has the keys of other arcs, and of dropped ones; they are
+ * skipped.
  */
 final class KeyWalk {
   /** Limits the work of one step. It is enough keys of any arcs to fill a page twice. */
@@ -118,12 +120,16 @@ final class KeyWalk {
       damaged = Optional.of(id);
       return false;
     }
-    return state.get().value().map(value -> take(key, state.get(), value)).orElse(true);
+    return !state.get().isIndexed() || take(key, state.get());
   }
 
-  private boolean take(String key, StoredState state, Bytes value) {
-    readBytes += value.size();
-    replyBytes += RECORD_OVERHEAD + FieldRanges.bytes(key) + (withValues ? value.size() : 0);
+  private boolean take(String key, StoredState state) {
+    int bytes =
+        Math.max(
+            state.value().map(Bytes::size).orElse(0),
+            state.intent().map(Intent::valueBytes).orElse(0));
+    readBytes += bytes;
+    replyBytes += RECORD_OVERHEAD + FieldRanges.bytes(key) + (withValues ? bytes : 0);
     replyBytes += state.contentType().map(String::length).orElse(0);
     if (records > 0 && replyBytes > MAX_REPLY_BYTES) {
       return false;

@@ -94,6 +94,8 @@ final class Proposals {
       done.accept(new RecordMessage.WriteReply(earlier.get(), replica.known()));
     } else if (state.hasEnded(request.op()) || state.mayForget(request.born())) {
       done.accept(new RecordMessage.Forgotten(replica.known()));
+    } else if (state.blocks(request.write())) {
+      done.accept(new ClientMessage.Locked());
     } else {
       Entry entry =
           new Entry.Put(

@@ -18,6 +18,7 @@ public final class ReadReplies {
 
   private final Consumer<ClientMessage.Reply> done;
   private final List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
+  private final List<Integer> locked = new ArrayList<>();
   private Optional<ClientMessage.Reply> refusal = Optional.empty();
   private boolean full;
   private int bytes;
@@ -40,6 +41,7 @@ public final class ReadReplies {
     if (reply instanceof RecordMessage.ReadAllReply part) {
       part.found().forEach(each -> bytes += each.found().bytes());
       found.addAll(part.found());
+      locked.addAll(part.locked());
       full |= part.full();
     } else {
       refusal = Optional.of(reply);
@@ -50,7 +52,7 @@ public final class ReadReplies {
       done.accept(
           refusal
               .filter(none -> found.isEmpty())
-              .orElseGet(() -> new RecordMessage.ReadAllReply(found, full)));
+              .orElseGet(() -> new RecordMessage.ReadAllReply(found, full, locked)));
     }
   }
 }

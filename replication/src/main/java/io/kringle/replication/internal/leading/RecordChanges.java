@@ -5,6 +5,7 @@ import io.kringle.replication.StorageReader;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
  * index of its version. Recently changed keys are cached; older changes need a chunked scan. The
  * first state of a prefix comes from the key index.
  *
+ * <p>An instance for {@linkplain WatchMessage.WatchRequest#isInvalidation invalidations} reports
+ * intents too. It orders records by the last entry that has touched them, which never decreases.
+ *
  * <p>Invariants: each key that changed after {@code since} is cached under its latest index; there
  * are at most {@value #MAX_KEYS}.
  */
@@ -39,11 +43,13 @@ final class RecordChanges {
   private final Replica replica;
   private final TreeMap<Long, ArcStorage.RecordKey> byIndex = new TreeMap<>();
   private final Map<String, Long> indexOf = new HashMap<>();
+  private final boolean isInvalidation;
   private long since;
 
   /** Starts with the keys at the end of the log, so that no watch needs a scan after a failover. */
-  RecordChanges(Replica replica) {
+  RecordChanges(Replica replica, boolean isInvalidation) {
     this.replica = replica;
+    this.isInvalidation = isInvalidation;
     this.since = start(replica);
     Stream<Entry> entries =
         LongStream.rangeClosed(since + 1, replica.applied()).mapToObj(replica.log::entry);
@@ -116,8 +122,12 @@ final class RecordChanges {
     }
   }
 
+  private long position(StoredState state) {
+    return isInvalidation ? state.index() : state.changed();
+  }
+
   void update(String key, StoredState state) {
-    long index = state.changed();
+    long index = position(state);
     Long before = indexOf.get(key);
     if (index <= since || (before != null && before == index)) {
       return;
@@ -219,8 +229,8 @@ final class RecordChanges {
         return Optional.empty();
       }
       if (stored.get() instanceof StoredState state
-          && state.changed() > request.after()
-          && state.changed() <= target
+          && position(state) > request.after()
+          && position(state) <= target
           && request.matches(item.key())
           && isNews(request, state)) {
         changes.add(change(item.key(), state, request));
@@ -242,7 +252,10 @@ final class RecordChanges {
             arc,
             MAX_KEYS,
             request.values(),
-            (key, state) -> state.changed() <= target && changes.add(change(key, state, request)));
+            (key, state) ->
+                position(state) <= target
+                    && isNews(request, state)
+                    && changes.add(change(key, state, request)));
     Optional<String> next = walk.run(request.text(), request.fromKey());
     boolean all = request.target() == 0 && next.isEmpty();
     return walk.isDamaged()
@@ -253,14 +266,19 @@ final class RecordChanges {
 
   /** A watch that has received nothing yet needs no tombstones. */
   private static boolean isNews(WatchMessage.WatchRequest request, StoredState state) {
-    return request.after() > 0 || state.value().isPresent();
+    return request.after() > 0
+        || (request.isInvalidation() ? state.isIndexed() : state.value().isPresent());
   }
 
   private static WatchMessage.Change change(
       String key, StoredState state, WatchMessage.WatchRequest request) {
     return new WatchMessage.Change(
         key,
-        state.version(),
+        state
+            .intent()
+            .filter(intent -> request.isInvalidation())
+            .map(Intent::version)
+            .orElse(state.version()),
         state.value().isPresent(),
         state.value().filter(value -> request.values()),
         state.contentType().filter(type -> request.values()));

@@ -1,12 +1,15 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Reads;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Id;
@@ -16,31 +19,104 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads records from the leader's replica, once it is confirmed to be still the leader. */
+/**
+ * Reads records from the leader's replica, once it is confirmed to be still the leader. A read
+ * waits for the intent of its record. It needs no new confirmation afterwards, because every later
+ * state of the replica was current at some time during the read.
+ */
 final class RecordReader {
+  /** Beyond this size of the pages that wait for intents, a scan must retry. */
+  private static final long MAX_WAITING_PAGE_BYTES = 8 << 20;
+
   private final Replica replica;
   private final Leadership leadership;
   private final ReadQueue reads;
+  private final HeldRequests held;
+  private long waitingPageBytes;
 
-  RecordReader(Replica replica, Leadership leadership, ReadQueue reads) {
+  RecordReader(Replica replica, Leadership leadership, ReadQueue reads, HeldRequests held) {
     this.replica = replica;
     this.leadership = leadership;
     this.reads = reads;
+    this.held = held;
   }
 
   void read(Id id, String key, Consumer<ClientMessage.Reply> done) {
+    read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, false, done);
+  }
+
+  /**
+   * Reads a record for a transaction. With a turn, it sees all writes that were admitted before.
+   */
+  void observe(Id id, String key, long until, boolean hasTurn, Consumer<ClientMessage.Reply> done) {
+    Consumer<ClientMessage.Reply> stamped =
+        reply ->
+            done.accept(
+                reply instanceof RecordMessage.ReadReply record
+                    ? new TransactionMessage.Observed(record, replica.known())
+                    : reply);
+    if (hasTurn) {
+      readAfterLog(id, key, until, stamped);
+    } else {
+      read(id, key, until, false, stamped);
+    }
+  }
+
+  private void readAfterLog(Id id, String key, long until, Consumer<ClientMessage.Reply> done) {
+    if (leadership.mayPropose()) {
+      reads.add(reply -> read(id, key, until, true, reply), replica.log.last(), done);
+      replica.touch();
+    } else {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    }
+  }
+
+  /**
+   * Checks a record that a transaction has read. A key without a version may have had a value
+   * meanwhile, whose tombstone is already collected.
+   */
+  void validate(Id id, TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+    find(id, request.key(), done)
+        .map(
+            state ->
+                state.intent().isEmpty()
+                    && state.version() == request.version()
+                    && !state.isExpired(replica.clock.now())
+                    && (state.version() > 0 || !state.mayForget(request.index())))
+        .ifPresent(isUnchanged -> done.accept(new TransactionMessage.Validated(isUnchanged)));
+  }
+
+  /** Returns the state of a record; if this replica cannot tell, it redirects the caller. */
+  private Optional<StoredState> find(Id id, String key, Consumer<ClientMessage.Reply> done) {
     if (!replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
+      return Optional.empty();
     }
     Optional<StoredState> state = replica.read(id, key);
     if (state.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       replica.damaged(id);
-    } else if (state.get().isExpired(replica.clock.now())) {
-      expireFirst(List.of(key), reply -> read(id, key, reply), done);
+    }
+    return state;
+  }
+
+  private void read(
+      Id id, String key, long until, boolean hasTurn, Consumer<ClientMessage.Reply> done) {
+    StoredState state = find(id, key, done).orElse(null);
+    if (state == null) {
+      return;
+    }
+    if (state.intent().isPresent()) {
+      replica.node.intents.note(key, state);
+      Runnable retry =
+          hasTurn
+              ? () -> readAfterLog(id, key, until, done)
+              : () -> read(id, key, until, false, done);
+      held.hold(key, key.length(), until, retry, done);
+    } else if (state.isExpired(replica.clock.now())) {
+      expireFirst(List.of(key), reply -> read(id, key, until, hasTurn, reply), done);
     } else {
-      done.accept(RecordMessage.ReadReply.of(state.get().versioned(replica.clock.now())));
+      done.accept(RecordMessage.ReadReply.of(state.versioned(replica.clock.now())));
     }
   }
 
@@ -71,6 +147,7 @@ final class RecordReader {
     List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     List<Id> damaged = new ArrayList<>();
+    List<Integer> locked = new ArrayList<>();
     int bytes = 0;
     boolean full = false;
     for (Map.Entry<Integer, String> each : keys.entrySet()) {
@@ -79,6 +156,10 @@ final class RecordReader {
         continue;
       }
       Optional<StoredState> state = replica.read(id, each.getValue());
+      if (state.flatMap(StoredState::intent).isPresent()) {
+        locked.add(each.getKey());
+        continue;
+      }
       bytes += state.flatMap(StoredState::value).map(Bytes::size).orElse(0);
       full = !replies.isEnoughFor(bytes) && !(found.isEmpty() && replies.isEmpty());
       if (full) {
@@ -97,7 +178,7 @@ final class RecordReader {
           () -> damaged.add(id));
     }
     if (expired.isEmpty()) {
-      done.accept(new RecordMessage.ReadAllReply(found, full));
+      done.accept(new RecordMessage.ReadAllReply(found, full, locked));
       damaged.forEach(replica::damaged);
     } else {
       expireFirst(expired, reply -> readAll(keys, replies, reply), done);
@@ -106,17 +187,41 @@ final class RecordReader {
 
   void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
-    Optional<RecordMessage.KeyPage> page =
-        replica.range().contains(scan.id())
-            ? new KeyPageReader(replica, scan, expired).page()
-            : Optional.empty();
+    if (!replica.range().contains(scan.id())) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    KeyPageReader reader = new KeyPageReader(replica, scan, expired);
+    Optional<RecordMessage.KeyPage> page = reader.page();
     if (page.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-    } else if (expired.isEmpty()) {
+    } else if (!expired.isEmpty()) {
+      expireFirst(expired, reply -> scan(scan, reply), done);
+    } else if (reader.locked().isEmpty()) {
       done.accept(page.get());
     } else {
-      expireFirst(expired, reply -> scan(scan, reply), done);
+      fillIn(reader, page.get(), done);
     }
+  }
+
+  /**
+   * Waits for each locked key by itself, because among many busy keys some intent is always there.
+   */
+  private void fillIn(
+      KeyPageReader reader, RecordMessage.KeyPage page, Consumer<ClientMessage.Reply> done) {
+    long bytes = page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
+    if (waitingPageBytes >= MAX_WAITING_PAGE_BYTES) {
+      done.accept(new ClientMessage.Locked());
+      return;
+    }
+    waitingPageBytes += bytes;
+    Callbacks.<String, ClientMessage.Reply>gather(
+        reader.locked(),
+        (key, reply) -> read(Id.ofKey(key), key, reply),
+        replies -> {
+          waitingPageBytes -= bytes;
+          done.accept(reader.complete(page, replies));
+        });
   }
 
   /** Commits the expiry before replying, or another leader might still return the record. */

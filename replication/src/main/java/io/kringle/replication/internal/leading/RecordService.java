@@ -12,9 +12,11 @@ import io.kringle.replication.internal.transfer.Audit;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.CutMessage;
 import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -35,11 +37,15 @@ public final class RecordService {
 
   public final CollectionService collections;
   public final RestoreService restore;
+  public final DecisionPause pause;
   private final Replica replica;
   private final Leadership leadership;
   private final ReadQueue reads;
   private final Proposals proposals;
   private final LedgerService ledgerService;
+  private final HeldRequests held;
+  private final TransactionTurns turns;
+  private final RecordWriter writer;
   private final RecordReader reader;
   private final ExpiryQueue expiry;
   private final RecordSweeper sweep;
@@ -58,7 +64,11 @@ public final class RecordService {
     this.proposals = new Proposals(replica, leadership.members);
     this.ledgerService = new LedgerService(replica, proposals);
     this.collections = new CollectionService(replica, leadership, proposals);
-    this.reader = new RecordReader(replica, leadership, reads);
+    this.held = new HeldRequests(replica.node.world);
+    this.turns = new TransactionTurns(replica.node.world);
+    this.pause = new DecisionPause(replica.node.world);
+    this.writer = new RecordWriter(replica, proposals, this::admit, held, turns, pause);
+    this.reader = new RecordReader(replica, leadership, reads, held);
     this.expiry = new ExpiryQueue(replica, leadership);
     this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collections);
     this.auditor = new Auditor(replica, leadership);
@@ -113,7 +123,7 @@ public final class RecordService {
 
   /** Admits a write to the key with this id, and replies when its entry is applied. */
   public void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    Runnable write = () -> admit(id, () -> proposals.write(id, request, done), done);
+    Runnable write = () -> writer.write(id, request, done);
     inOrder(id, request.bytes(), Reads.record(id, request.key()), write, done);
   }
 
@@ -178,7 +188,7 @@ public final class RecordService {
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
     if (restore.isClosed()) {
       done.accept(new ClientMessage.Restoring());
-    } else if (!isSettled() || !replica.range().contains(id)) {
+    } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
       leadership.transfer.hold(() -> admit(id, write, done), done);
@@ -191,6 +201,12 @@ public final class RecordService {
   public void applied(LogApplier.Effects effects) {
     for (RecordMachine.Touched touched : effects.touched()) {
       expiry.update(touched.key(), touched.state());
+    }
+    // Before the replies, which may let a local transaction prepare the key again.
+    for (RecordMachine.Touched touched : effects.touched()) {
+      if (!held.isEmpty() && touched.state().intent().isEmpty()) {
+        held.release(touched.key());
+      }
     }
     Map<Long, Integer> audiences = ledgerService.added(effects.added());
     proposals.applied(effects.outcomes(), audiences);
@@ -224,6 +240,31 @@ public final class RecordService {
     ReadQueue.Read checked =
         read.key().startsWith(Names.INTERNAL) ? request : unlessRestoring(request);
     inOrder(id, read.bytes(), Reads.record(id, read.key()), () -> confirm(checked, done), done);
+  }
+
+  public void observe(TransactionMessage.Observe request, Consumer<ClientMessage.Reply> done) {
+    String key = request.key();
+    Id id = Id.ofKey(key);
+    long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+    boolean hasTurn = request.turn().isPresent();
+    ReadQueue.Read read = unlessRestoring(reply -> reader.observe(id, key, until, hasTurn, reply));
+    Runnable start =
+        hasTurn
+            ? () -> turns.acquire(key, request.turn().get(), until, () -> read.answer(done), done)
+            : () -> confirm(read, done);
+    inOrder(id, key.length(), Reads.record(id, key), start, done);
+  }
+
+  public void validate(TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+    String key = request.key();
+    Id id = Id.ofKey(key);
+    ReadQueue.Read check = unlessRestoring(reply -> reader.validate(id, request, reply));
+    Consumer<ClientMessage.Reply> endTurn =
+        reply -> {
+          turns.release(key, request.turn());
+          done.accept(reply);
+        };
+    inOrder(id, key.length(), Reads.record(id, key), () -> confirm(check, endTurn), done);
   }
 
   public void readAll(Map<Integer, String> keys, ReadReplies together) {
@@ -276,6 +317,19 @@ public final class RecordService {
       Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
     ReadQueue.Read request = unlessRestoring(reply -> reply.accept(read.apply(replica)));
     inAnyOrder(0, rows, () -> readIndex(request, done), done);
+  }
+
+  /** Pauses decisions for a backup, and replies when those in the log are applied. */
+  public void pause(CutMessage.Pause request, Consumer<ClientMessage.Reply> done) {
+    if (restore.isClosed()) {
+      done.accept(new ClientMessage.Restoring());
+    } else if (leadership.mayPropose()) {
+      CutMessage.Paused paused = new CutMessage.Paused(pause.begin());
+      reads.add(reply -> reply.accept(paused), replica.log.last(), done);
+      replica.touch();
+    } else {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    }
   }
 
   /** Takes a step of a restore, as {@link RestoreService#step} does. */
@@ -365,6 +419,8 @@ public final class RecordService {
   public void end() {
     hasEnded = true;
     ledgerService.end();
+    held.end();
+    turns.end();
     proposals.end();
     collections.end();
     reads.end();

@@ -26,12 +26,12 @@ import java.util.Set;
 
 /**
  * Scans all key-value records at the leader for cleanup work, in chunks, after its election and
- * then periodically. It finds records with a time to live, and tombstones that are old enough to
- * collect.
+ * then periodically. It finds intents, records with a time to live, and tombstones that are old
+ * enough to collect.
  *
  * <p>A log entry removes a tombstone, so that no replica can resurrect the record: each member
  * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an
- * entry for its key is pending, and while it has a fence.
+ * entry for its key is pending, and while it has a fence or an intent.
  */
 final class RecordSweeper {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -177,6 +177,7 @@ final class RecordSweeper {
       }
       if (stored.get() instanceof StoredState state) {
         expiry.update(item.key(), state);
+        node.intents.note(item.key(), state);
         if (isOld(state, maxAge)) {
           gone.add(new Entry.Tombstone(item.key(), state.version(), state.index()));
         }
@@ -202,7 +203,7 @@ final class RecordSweeper {
 
   private boolean isOld(StoredState state, long maxAgeMillis) {
     long age = replica.clock.now() - state.time();
-    return state.value().isEmpty() && state.fence() == 0 && age >= maxAgeMillis;
+    return !state.isIndexed() && state.fence() == 0 && age >= maxAgeMillis;
   }
 
   /** Returns the keys that unapplied entries will change. */

@@ -221,7 +221,7 @@ public final class RestoreService {
         instanceof StoredState state)) {
       return Optional.of("topics, queues, leases or other state");
     }
-    return state.value().isPresent() && !stored.key().startsWith(Names.INTERNAL)
+    return state.isIndexed() && !stored.key().startsWith(Names.INTERNAL)
         ? Optional.of("the key " + Names.abbreviate(stored.key()))
         : Optional.empty();
   }

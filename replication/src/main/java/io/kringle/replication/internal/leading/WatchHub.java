@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -46,8 +47,8 @@ public final class WatchHub {
 
   private final Map<Share, Integer> shares = new HashMap<>();
 
-  /** Created by the first request. */
-  private Optional<RecordChanges> changes = Optional.empty();
+  /** Created by the first request of each kind: whether it is for invalidations. */
+  private final Map<Boolean, RecordChanges> changes = new TreeMap<>();
 
   /** No held request for a prefix has a change up to this log index. */
   private long quietUpTo;
@@ -84,8 +85,8 @@ public final class WatchHub {
 
   /** Handles a request that arrived before leadership was confirmed, so no reply knew more. */
   void handle(Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    if (changes.isEmpty()) {
-      changes = Optional.of(new RecordChanges(replica));
+    if (changesFor(request).isEmpty()) {
+      changes.put(request.isInvalidation(), new RecordChanges(replica, request.isInvalidation()));
     }
     ClientMessage.Reply reply = answer(request);
     boolean isNews =
@@ -108,19 +109,23 @@ public final class WatchHub {
 
   /** Reads what {@link #handle} will read. */
   void dryRun(StorageReader reader, WatchMessage.WatchRequest request) {
-    if (changes.isEmpty()) {
+    if (changesFor(request).isEmpty()) {
       RecordChanges.dryRunStart(reader, replica);
     }
     if (replica.range().contains(request.at())) {
-      RecordChanges.dryRun(reader, replica, changes, skipped(request));
+      RecordChanges.dryRun(reader, replica, changesFor(request), skipped(request));
     }
+  }
+
+  private Optional<RecordChanges> changesFor(WatchMessage.WatchRequest request) {
+    return Optional.ofNullable(changes.get(request.isInvalidation()));
   }
 
   private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
     if (!replica.range().contains(request.at())) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
-    return changes
+    return changesFor(request)
         .flatMap(each -> each.changesFor(skipped(request)))
         .<ClientMessage.Reply>map(changed -> changed)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
@@ -161,7 +166,9 @@ public final class WatchHub {
 
   /** Releases the requests for the changed records, or all requests if the range changed. */
   void applied(List<RecordMachine.Touched> touched) {
-    changes.ifPresent(each -> touched.forEach(record -> each.update(record.key(), record.state())));
+    changes
+        .values()
+        .forEach(each -> touched.forEach(record -> each.update(record.key(), record.state())));
     if (held.isEmpty()) {
       range = replica.range();
     } else if (!replica.range().equals(range)) {

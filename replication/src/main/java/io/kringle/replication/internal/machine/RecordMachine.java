@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.WriteOutcome;
@@ -98,6 +99,9 @@ public final class RecordMachine {
    */
   public Optional<ClientMessage.Reply> apply(
       long index, Entry.Put put, Configuration configuration) {
+    if (put.write().is(Edit.Prepare.class) && !watermark.hasTransactions()) {
+      moveWatermark(watermark.withTransactions());
+    }
     String key = put.write().key();
     Id id = Id.ofKey(key);
     if (!isRecordKey(configuration, id, key)) {
@@ -113,6 +117,9 @@ public final class RecordMachine {
     }
     if (state.index() >= index || state.hasEnded(put.op())) {
       return new ClientMessage.Dropped();
+    }
+    if (state.blocks(put.write())) {
+      return new ClientMessage.Locked();
     }
     StoredState before = state.asOf(put.time(), index);
     WriteOutcome outcome = before.evaluate(put.write(), watermark);
@@ -160,7 +167,7 @@ public final class RecordMachine {
       Optional<StoredState> state = current(id, tombstone.key());
       if (state.filter(each -> each.index() > index).isEmpty()) {
         // A corrupt record, or one that a replay has recreated, may be in the key index.
-        if (state.filter(each -> each.value().isEmpty()).isEmpty()) {
+        if (state.filter(each -> !each.isIndexed()).isEmpty()) {
           buffer.unindex(tombstone.key());
         }
         buffer.remove(id, tombstone.key());

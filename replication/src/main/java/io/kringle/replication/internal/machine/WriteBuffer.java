@@ -101,11 +101,11 @@ public final class WriteBuffer {
     change(id, key, Optional.of(stored));
   }
 
-  /** Replaces a key-value record, and changes the key index if a value appears or disappears. */
+  /** Replaces a key-value record, and changes the key index to match. */
   void replace(Id id, String key, StoredState before, StoredState after) {
     put(id, key, after);
-    if (before.value().isPresent() != after.value().isPresent()) {
-      indexed.put(key, after.value().isPresent());
+    if (before.isIndexed() != after.isIndexed()) {
+      indexed.put(key, after.isIndexed());
     }
   }
 

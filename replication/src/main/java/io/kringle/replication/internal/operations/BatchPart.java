@@ -103,6 +103,11 @@ final class BatchPart {
       others.remove(item);
       batch.settle(item, Result.ok(at.found()));
     }
+    for (int position : reply.locked()) {
+      if (others.remove(chunk.get(position))) {
+        batch.retryAlone(chunk.get(position), false, Optional.empty());
+      }
+    }
     if (reply.full()) {
       Collections.reverse(others);
       others.forEach(left::addFirst);

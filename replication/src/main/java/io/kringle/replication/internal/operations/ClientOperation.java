@@ -46,6 +46,12 @@ final class ClientOperation extends Deadline {
           "the ring is being restored from a backup; wait for the restore, or repeat it if it was"
               + " interrupted");
 
+  private static final Failure LOCKED =
+      Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "a transaction holds the key, and cannot finish while the range of one of its other keys"
+              + " has no leader; retry later");
+
   private final OperationClient client;
   private final ReplicationContext node;
   private final Id id;
@@ -206,6 +212,8 @@ final class ClientOperation extends Deadline {
       refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
     } else if (reply instanceof ClientMessage.Restoring) {
       refused(RESTORING);
+    } else if (reply instanceof ClientMessage.Locked) {
+      locked();
     } else if (reply instanceof CollectionMessage.CollectionRejected rejected) {
       rejected(rejected);
     } else if (reply instanceof ClientMessage.NoMajority) {
@@ -232,6 +240,16 @@ final class ClientOperation extends Deadline {
     if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
       finish(Result.failed(reason));
     } else {
+      backOff();
+    }
+  }
+
+  /** The leader may hold the next attempt, so a write without enough time left ends now. */
+  private void locked() {
+    if (request instanceof ClientMessage.Mutation) {
+      refused(LOCKED);
+    } else {
+      refusal = LOCKED;
       backOff();
     }
   }
@@ -334,7 +352,8 @@ final class ClientOperation extends Deadline {
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
-      Failure reason = mutation || refusal.equals(RESTORING) ? refusal : NO_LEADER;
+      Failure reason =
+          mutation || refusal.equals(RESTORING) || refusal.equals(LOCKED) ? refusal : NO_LEADER;
       // A client that is cut off cannot know whether the range has a leader.
       String cause =
           reason.equals(NO_LEADER)

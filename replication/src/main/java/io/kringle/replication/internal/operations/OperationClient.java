@@ -12,6 +12,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -180,6 +181,8 @@ public final class OperationClient {
       return page.payloads().stream().mapToLong(Bytes::size).sum();
     } else if (reply instanceof CollectionMessage.CollectionReply response) {
       return response.answer().size();
+    } else if (reply instanceof TransactionMessage.Observed observed) {
+      return observed.record().bytes();
     }
     return reply instanceof RecordMessage.ReadReply found ? found.bytes() : 0;
   }

@@ -20,9 +20,11 @@ import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.CutMessage;
 import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -55,6 +57,10 @@ public final class OperationServer {
     this.groups = groups;
     this.snapshots = new BackupSnapshots(node, groups);
     onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
+    onLeader(
+        TransactionMessage.Observe.class, read -> Id.ofKey(read.key()), RecordService::observe);
+    onLeader(
+        TransactionMessage.Validate.class, read -> Id.ofKey(read.key()), RecordService::validate);
     onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::scan);
     handlers.put(
         WatchMessage.WatchRequest.class,
@@ -84,6 +90,15 @@ public final class OperationServer {
         BackupMessage.WriteRows::at,
         (here, request, reply) -> here.restore.write(request, reply));
     on(BackupMessage.ReadPage.class, this::readPage);
+    onLeader(CutMessage.Pause.class, pause -> pause.range().from(), RecordService::pause);
+    onLeader(CutMessage.TakeSnapshot.class, take -> take.range().from(), this::takeSnapshot);
+    on(CutMessage.ReadDecision.class, this::readDecision);
+    on(
+        CutMessage.Renew.class,
+        (request, reply) -> {
+          snapshots.renew(request);
+          reply.accept(new CutMessage.Renewed());
+        });
     on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, groups)::create);
     UpdateTurns turns = new UpdateTurns(node.world, this);
     on(RecordMessage.WriteRequest.class, turns::write);
@@ -235,6 +250,24 @@ public final class OperationServer {
           .ifPresent(
               here -> here.snapshot(rows, replica -> snapshots.start(replica, request), reply));
     } else if (!node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
+      reply.accept(new ClientMessage.Busy());
+    }
+  }
+
+  private void takeSnapshot(
+      RecordService here, CutMessage.TakeSnapshot request, Consumer<ClientMessage.Reply> reply) {
+    here.snapshot(
+        none -> {},
+        replica ->
+            here.pause.end(request.token())
+                ? snapshots.take(replica, request)
+                : new BackupMessage.SnapshotLost(),
+        reply);
+  }
+
+  private void readDecision(CutMessage.ReadDecision request, Consumer<ClientMessage.Reply> reply) {
+    Reads row = Reads.record(Id.ofKey(request.primary()), request.primary());
+    if (!node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
       reply.accept(new ClientMessage.Busy());
     }
   }

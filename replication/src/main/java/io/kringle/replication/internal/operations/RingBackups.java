@@ -17,11 +17,13 @@ import io.kringle.replication.messages.BackupMessage.Row;
 import io.kringle.replication.messages.BackupMessage.WriteRows;
 import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CutMessage;
 import io.kringle.replication.messages.stored.RestoreMark.Step;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
@@ -52,7 +54,7 @@ public final class RingBackups implements Backups {
       boolean includesCaches,
       List<Arc> skipped,
       Consumer<Result<BackupService.Page>> done) {
-    Optional<ReadPage> request =
+    Optional<Message> position =
         cursor.isPresent()
             ? parse(cursor.get())
             : Optional.of(
@@ -62,29 +64,30 @@ public final class RingBackups implements Backups {
                     Optional.empty(),
                     Optional.empty(),
                     includesCaches));
-    if (request.isEmpty()) {
+    if (position.orElse(null) instanceof CutMessage.Cursor inCut) {
+      new CutReader(client, skipped, done).read(inCut);
+    } else if (position.orElse(null) instanceof ReadPage request) {
+      skipped.stream()
+          .filter(range -> range.contains(request.at()))
+          .findFirst()
+          .ifPresentOrElse(
+              range -> client.later(done, Result.ok(missing(request, range))),
+              () -> fetch(request, skipped, done));
+    } else {
       client.fail(done, Failure.Kind.INVALID, "the backup cursor is malformed");
-      return;
     }
-    skipped.stream()
-        .filter(range -> range.contains(request.get().at()))
-        .findFirst()
-        .ifPresentOrElse(
-            range -> client.later(done, Result.ok(missing(request.get(), range))),
-            () -> fetch(request.get(), done));
   }
 
-  private Optional<ReadPage> parse(String cursor) {
+  private Optional<Message> parse(String cursor) {
     try {
-      return node.codec.decode(Base64.getUrlDecoder().decode(cursor)) instanceof ReadPage request
-          ? Optional.of(request)
-          : Optional.empty();
+      return Optional.of(node.codec.decode(Base64.getUrlDecoder().decode(cursor)));
     } catch (IllegalArgumentException | MalformedMessageException malformed) {
       return Optional.empty();
     }
   }
 
-  private void fetch(ReadPage request, Consumer<Result<BackupService.Page>> done) {
+  private void fetch(
+      ReadPage request, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
     ask(
         request.at(),
         request,
@@ -93,8 +96,10 @@ public final class RingBackups implements Backups {
         reply -> {
           if (reply instanceof PageReply page) {
             done.accept(Result.ok(page(request, page)));
+          } else if (reply instanceof CutMessage.CutRequired) {
+            new CutReader(client, skipped, done).begin(request.includesCaches());
           } else if (request.after().isPresent()) {
-            fetch(request.resumingAt(Optional.empty()), done);
+            fetch(request.resumingAt(Optional.empty()), skipped, done);
           } else {
             done.accept(
                 Result.failed(Failure.Kind.UNAVAILABLE, "a damaged record is being repaired"));

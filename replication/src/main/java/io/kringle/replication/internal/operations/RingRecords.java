@@ -17,6 +17,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -39,19 +40,18 @@ public final class RingRecords implements Records {
   private final StaleReads staleReads;
   private final WatchClient watchers;
   private final Collection<RaftGroup> groups;
-  private final Session session;
+  private final RecordWrites writes;
+  private final RingTransactions transactions;
 
   public RingRecords(
-      ReplicationContext node,
-      OperationClient client,
-      HintTree hints,
-      Collection<RaftGroup> groups) {
+      ReplicationContext node, OperationClient client, HintTree hints, RaftGroups groups) {
     this.node = node;
     this.client = client;
     this.staleReads = new StaleReads(client);
     this.watchers = new WatchClient(client, hints);
-    this.groups = groups;
-    this.session = new Session(node.world.random().nextLong());
+    this.groups = groups.all();
+    this.writes = new RecordWrites(client);
+    this.transactions = new RingTransactions(client, writes, groups);
   }
 
   @Override
@@ -102,19 +102,7 @@ public final class RingRecords implements Records {
       Function<RecordMessage.WriteReply, T> value,
       Consumer<Result<T>> done) {
     if (passes(violation(write), done)) {
-      RecordMessage.WriteRequest pending = session.begin(write, update);
-      client.call(
-          Id.ofKey(write.key()),
-          pending,
-          timeout,
-          RecordMessage.WriteReply.class,
-          Function.identity(),
-          result -> {
-            session.end(pending);
-            done.accept(
-                result.then(
-                    reply -> checked(write, reply.outcome()).map(ok -> value.apply(reply))));
-          });
+      writes.send(write, update, 0, timeout, value, done);
     }
   }
 
@@ -129,23 +117,6 @@ public final class RingRecords implements Records {
                   + "; do that through a member"));
     }
     return ofWrite(write);
-  }
-
-  private static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
-    if (!write.canYield(outcome)) {
-      return Result.failed(
-          Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
-    }
-    return outcome instanceof WriteOutcome.Fenced fenced
-        ? Result.failed(
-            Failure.Kind.FENCED,
-            Names.abbreviate(write.key())
-                + " has seen the fencing token "
-                + fenced.fence()
-                + ", which is newer than "
-                + write.token()
-                + "; stop writing, and acquire the lease again")
-        : Result.ok(outcome);
   }
 
   @Override
@@ -164,13 +135,13 @@ public final class RingRecords implements Records {
 
   @Override
   public void writeAll(
-      List<Write> writes, Duration timeout, Consumer<Result<List<Result<WriteOutcome>>>> done) {
+      List<Write> batch, Duration timeout, Consumer<Result<List<Result<WriteOutcome>>>> done) {
     List<RecordMessage.WriteRequest> begun = new ArrayList<>();
     all(
-        writes,
+        batch,
         this::violation,
         write -> {
-          RecordMessage.WriteRequest request = session.begin(write, Optional.empty());
+          RecordMessage.WriteRequest request = writes.session.begin(write, Optional.empty(), 0);
           begun.add(request);
           return request;
         },
@@ -178,9 +149,9 @@ public final class RingRecords implements Records {
         (write, reply) ->
             OperationClient.as(
                     RecordMessage.WriteReply.class, RecordMessage.WriteReply::outcome, reply)
-                .then(outcome -> checked(write, outcome)),
+                .then(outcome -> RecordWrites.checked(write, outcome)),
         results -> {
-          begun.forEach(session::end);
+          begun.forEach(writes.session::end);
           done.accept(results);
         });
   }
@@ -244,6 +215,11 @@ public final class RingRecords implements Records {
     return violation
         .<Result<Watch>>map(Result::failed)
         .orElseGet(() -> watchers.open(what, listener));
+  }
+
+  @Override
+  public RingTransactions transactions() {
+    return transactions;
   }
 
   @Override

@@ -25,11 +25,11 @@ final class Session {
   }
 
   /** Starts a write. Until {@link #end}, all its attempts get the same reply. */
-  RecordMessage.WriteRequest begin(Write write, Optional<UpdateAttempt> update) {
+  RecordMessage.WriteRequest begin(Write write, Optional<UpdateAttempt> update, long turn) {
     long counter = next++;
     inFlight.add(counter);
     return new RecordMessage.WriteRequest(
-        new OpId(number, counter), write, 0, inFlight.iterator().next(), update);
+        new OpId(number, counter), write, 0, inFlight.iterator().next(), update, turn);
   }
 
   /** Ends a write. No further attempt is sent, though an earlier one may still arrive. */

@@ -50,7 +50,7 @@ public sealed interface Entry extends Message {
         || (this instanceof ChangeCollection change && !change.removed().isEmpty())
         || (this instanceof Put put
             && put.write().value().isEmpty()
-            && put.write().edit().isEmpty());
+            && (put.write().edit().isEmpty() || put.write().is(Edit.Prepare.class)));
   }
 
   /** Returns the id of the single record, ledger or collection that the entry changes, if any. */

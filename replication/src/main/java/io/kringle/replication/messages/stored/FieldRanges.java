@@ -100,9 +100,12 @@ public final class FieldRanges {
         .map(bootId -> "a time to live must be between 1 ms and 100 years, was " + bootId);
   }
 
-  /** Returns the size of a write's key and value. */
+  /** Returns the size of a write's keys and value. */
   public static int bytes(Write write) {
-    return bytes(write.key()) + write.value().map(Bytes::size).orElse(0);
+    int bytes = bytes(write.key()) + write.value().map(Bytes::size).orElse(0);
+    return write.edit().isEmpty()
+        ? bytes
+        : bytes + write.relatedKeys().stream().mapToInt(FieldRanges::bytes).sum();
   }
 
   /** Throws if there is a violation. */

@@ -4,6 +4,7 @@ import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Records;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -37,6 +38,7 @@ import java.util.Optional;
  * @param forgotten log index of the last forgotten operation
  * @param fence the newest fencing token seen; 0: none. It outlives the value, so a tombstone with a
  *     fence is never collected
+ * @param intent the staged write of a transaction
  */
 public record StoredState(
     long index,
@@ -48,7 +50,8 @@ public record StoredState(
     List<CompletedOp> done,
     long forgotten,
     Optional<String> contentType,
-    long fence)
+    long fence,
+    Optional<Intent> intent)
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
@@ -70,7 +73,17 @@ public record StoredState(
   /** Returns the state of a key that was never written, or whose tombstone was collected. */
   public static StoredState absent(TombstoneWatermark watermark) {
     return new StoredState(
-        0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty(), 0);
+        0,
+        0,
+        0,
+        Optional.empty(),
+        0,
+        0,
+        List.of(),
+        watermark.index(),
+        Optional.empty(),
+        0,
+        Optional.empty());
   }
 
   /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
@@ -111,8 +124,23 @@ public record StoredState(
     return ended;
   }
 
+  /** Whether the key has a value or may be about to get one, so that a scan must visit it. */
+  public boolean isIndexed() {
+    return value.isPresent() || intent.isPresent();
+  }
+
+  /** Whether the write must wait for the transaction that has an intent here. */
+  public boolean blocks(Write write) {
+    return intent.isPresent() && !write.is(Edit.Settle.class);
+  }
+
+  /** Returns the log index of the last entry that a watch or a near cache must hear of. */
+  public long announced() {
+    return intent.isPresent() ? index : changed;
+  }
+
   public boolean isExpired(long now) {
-    return expires != NEVER && expires <= now;
+    return expires != NEVER && expires <= now && intent.isEmpty();
   }
 
   /** Returns the state at this time. Expiry deletes the value, and increments the version. */
@@ -123,8 +151,14 @@ public record StoredState(
         : this;
   }
 
-  /** Returns the outcome that a write would have now. */
+  /** Returns the outcome that a write would have now, unless an intent {@link #blocks} it. */
   public WriteOutcome evaluate(Write write, TombstoneWatermark watermark) {
+    if (write.edit().orElse(null) instanceof Edit.Settle settle) {
+      return new WriteOutcome.Settled(
+          intentOf(settle.transaction())
+              .filter(own -> own.isCommitted() || settle.step() != Edit.Settle.Step.ABORT)
+              .isPresent());
+    }
     if (write.token() > 0 && write.token() < fence) {
       return new WriteOutcome.Fenced(fence);
     }
@@ -134,6 +168,12 @@ public record StoredState(
     }
     if (write.edit().get() instanceof Edit.Increment increment) {
       return CounterValue.add(value, increment.delta(), written.version());
+    }
+    if (write.is(Edit.Prepare.class)) {
+      int bytes = FieldRanges.bytes(write) + value.map(Bytes::size).orElse(0);
+      return bytes > ReplicationConfig.MAX_RECORD_BYTES
+          ? new WriteOutcome.TooLarge(bytes)
+          : outcome;
     }
     return write.isFenceOnly() || (write.is(Edit.ExpiryOnly.class) && value.isEmpty())
         ? new WriteOutcome.Conflict(version, value.isPresent())
@@ -181,29 +221,66 @@ public record StoredState(
         touched(entryIndex, put.time(), remembered, lost, fenceAfter(write, outcome));
     if (outcome instanceof WriteOutcome.Incremented sum) {
       Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
-      long end = value.isPresent() ? expires : end(put);
+      long end = value.isPresent() ? expires : end(write, put.time());
       return touched.next(sum.version(), counter, end, contentType);
+    }
+    Edit edit = write.edit().orElse(null);
+    if (edit instanceof Edit.Settle settle) {
+      return touched.settled(settle, put.time());
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return touched;
     }
-    long end = write.is(Edit.KeepExpiry.class) && write.value().isPresent() ? expires : end(put);
+    return edit instanceof Edit.Prepare prepare
+        ? touched.with(Optional.of(Intent.of(prepare, write, put.time(), written.version())))
+        : touched.written(write, written.version(), put.time());
+  }
+
+  private StoredState written(Write write, long number, long now) {
+    long end =
+        write.is(Edit.KeepExpiry.class) && write.value().isPresent() ? expires : end(write, now);
     Optional<String> type = write.value().flatMap(present -> write.contentType());
     return write.is(Edit.ExpiryOnly.class)
-        ? touched.next(written.version(), value, end, contentType)
-        : touched.next(written.version(), write.value(), end, type);
+        ? next(number, value, end, contentType)
+        : next(number, write.value(), end, type);
+  }
+
+  /** Returns the intent, if it belongs to this transaction. */
+  public Optional<Intent> intentOf(long transaction) {
+    return intent.filter(each -> each.transaction() == transaction);
+  }
+
+  /** Returns the state after a step of a transaction, at the arc's time {@code now}. */
+  public StoredState settled(Edit.Settle settle, long now) {
+    Intent own = intentOf(settle.transaction()).orElse(null);
+    if (own == null) {
+      return this;
+    }
+    StoredState free = with(Optional.empty());
+    return switch (settle.step()) {
+      case COMMIT -> with(Optional.of(own.committed()));
+      case ABORT -> own.isCommitted() ? this : free;
+      case APPLY -> own.write().map(write -> free.written(write, own.version(), now)).orElse(free);
+    };
+  }
+
+  /** Returns the same state with another intent, or none. */
+  public StoredState with(Optional<Intent> other) {
+    return new StoredState(
+        index, changed, version, value, time, expires, done, forgotten, contentType, fence, other);
   }
 
   /** Returns the same version, after an entry at a time has touched the record. */
   private StoredState touched(
       long entry, long at, List<CompletedOp> ops, long lost, long newFence) {
     return new StoredState(
-        entry, changed, version, value, at, expires, ops, lost, contentType, newFence);
+        entry, changed, version, value, at, expires, ops, lost, contentType, newFence, intent);
   }
 
   /** Returns a new version, created by the entry that has last touched the record. */
   private StoredState next(long number, Optional<Bytes> bytes, long end, Optional<String> type) {
-    return new StoredState(index, index, number, bytes, time, end, done, forgotten, type, fence);
+    return new StoredState(
+        index, index, number, bytes, time, end, done, forgotten, type, fence, intent);
   }
 
   /**
@@ -221,19 +298,33 @@ public record StoredState(
     if (outcome instanceof WriteOutcome.Incremented) {
       return COUNTER_DEDUP_WINDOW;
     }
-    boolean isReplaced = outcome instanceof WriteOutcome.Written && write.value().isPresent();
+    boolean isReplaced =
+        outcome instanceof WriteOutcome.Written
+            && write.value().isPresent()
+            && !write.is(Edit.Prepare.class);
     return isReplaced ? DEDUP_WINDOW : Math.max(DEDUP_WINDOW, done.size());
   }
 
   /** Returns a copy for a backup or restore, without references to the log of its arc. */
   public StoredState detached(long newVersion, long newTime, long newExpires) {
     return new StoredState(
-        0, 0, newVersion, value, newTime, newExpires, List.of(), 0, contentType, fence);
+        0,
+        0,
+        newVersion,
+        value,
+        newTime,
+        newExpires,
+        List.of(),
+        0,
+        contentType,
+        fence,
+        Optional.empty());
   }
 
   /**
    * Returns the state after a restore has replaced it. Neither version nor fence goes back, and a
-   * value is neither removed nor made to expire sooner.
+   * value is neither removed nor made to expire sooner. A transaction with an intent here comes
+   * first, so the restored value supersedes its write.
    */
   public StoredState replacedBy(
       long entryIndex, StoredState restored, TombstoneWatermark watermark) {
@@ -243,11 +334,14 @@ public record StoredState(
       return touched;
     }
     boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
-    return touched.next(
-        Math.max(restored.version, after(watermark.lastVersion(version))),
-        restored.value,
-        isPermanent ? NEVER : Math.max(expires, restored.expires),
-        restored.contentType);
+    long last = intent.map(Intent::version).orElseGet(() -> watermark.lastVersion(version));
+    return touched
+        .with(intent.map(Intent::superseded))
+        .next(
+            Math.max(restored.version, after(last)),
+            restored.value,
+            isPermanent ? NEVER : Math.max(expires, restored.expires),
+            restored.contentType);
   }
 
   /** Returns the next version; it saturates. */
@@ -256,8 +350,8 @@ public record StoredState(
   }
 
   /** Returns the expiry time that a write asks for. */
-  private static long end(Entry.Put put) {
-    return put.write().timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
+  private static long end(Write write, long now) {
+    return write.timeToLive().map(ttl -> end(now, ttl)).orElse(NEVER);
   }
 
   /**

@@ -14,19 +14,30 @@ import java.util.Optional;
  * @param restore the arc's restore from a backup, which skips versions too. It is kept here because
  *     splits, merges and snapshots all pass the watermark on
  * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
+ * @param hasTransactions whether a transaction has ever tried to prepare a record of the arc
  */
 public record TombstoneWatermark(
-    long index, long version, Optional<RestoreMark> restore, Epochs reserved) implements Message {
+    long index,
+    long version,
+    Optional<RestoreMark> restore,
+    Epochs reserved,
+    boolean hasTransactions)
+    implements Message {
   /** The watermark before any collection. */
   public static final TombstoneWatermark NONE =
-      new TombstoneWatermark(0, 0, Optional.empty(), Epochs.NONE);
+      new TombstoneWatermark(0, 0, Optional.empty(), Epochs.NONE, false);
 
   public TombstoneWatermark raisedBy(Entry.Tombstone tombstone) {
     return new TombstoneWatermark(
         Math.max(index, tombstone.index()),
         Math.max(version, tombstone.version()),
         restore,
-        reserved);
+        reserved,
+        hasTransactions);
+  }
+
+  public TombstoneWatermark withTransactions() {
+    return new TombstoneWatermark(index, version, restore, reserved, true);
   }
 
   /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
@@ -58,7 +69,8 @@ public record TombstoneWatermark(
         index,
         version,
         next,
-        entry.step() == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved);
+        entry.step() == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
+        hasTransactions);
   }
 
   /** Returns the watermark of two merged arcs, with the restore of the one that is further on. */
@@ -67,6 +79,7 @@ public record TombstoneWatermark(
         Math.max(index, other.index),
         Math.max(version, other.version),
         restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore),
-        reserved.max(other.reserved));
+        reserved.max(other.reserved),
+        hasTransactions || other.hasTransactions);
   }
 }

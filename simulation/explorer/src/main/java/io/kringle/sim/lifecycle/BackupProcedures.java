@@ -103,11 +103,17 @@ record BackupProcedures(
     List<BackupService.Page> finished = new ArrayList<>();
     List<BackupService.Page> section = new ArrayList<>();
     Optional<String> next = Optional.empty();
+    Optional<String> cut = Optional.empty();
     do {
       Optional<String> cursor = next;
       BackupService.Page page =
           terminal.insist(
               "a page of the backup", node -> node.feature(BackupService.class).read(cursor));
+      if (!page.cut().equals(cut)) {
+        cut = page.cut();
+        verifier = new BackupVerifier();
+        finished.clear();
+      }
       if (page.first()) {
         section.clear();
         verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));

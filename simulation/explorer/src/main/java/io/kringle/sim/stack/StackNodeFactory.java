@@ -3,7 +3,7 @@ package io.kringle.sim.stack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.NoStorage;
+import io.kringle.replication.protocol.NoStorage;
 import io.kringle.replication.protocol.Redundancy;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;

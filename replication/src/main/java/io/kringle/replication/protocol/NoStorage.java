@@ -1,7 +1,9 @@
-package io.kringle.replication;
+package io.kringle.replication.protocol;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;

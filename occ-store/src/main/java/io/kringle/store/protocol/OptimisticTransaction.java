@@ -1,0 +1,258 @@
+package io.kringle.store.protocol;
+
+import io.kringle.DurationText;
+import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
+import io.kringle.replication.Transactions;
+import io.kringle.replication.Transactions.Observation;
+import io.kringle.replication.Transactions.Turn;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome.Written;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.store.protocol.KeyValues.Entry;
+import io.kringle.store.protocol.TransactionBody.Committed;
+import io.kringle.store.protocol.TransactionBody.Decision;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Runs the body of one transaction, commits what it decides, and repeats both after a conflict.
+ * Each repetition first asks for a {@link Turn} at the keys of the attempt before, and so waits for
+ * older transactions instead of backing off.
+ *
+ * <p>Invariant: only the current attempt has an effect, and none once {@code done} has been called.
+ */
+final class OptimisticTransaction<T> {
+  private static final int MAX_ATTEMPTS = 100;
+
+  /** Each attempt's turn is this much longer, beyond twice the time that the one before needed. */
+  private static final Duration TURN_STEP = Duration.ofMillis(100);
+
+  private final Store store;
+  private final Transactions records;
+  private final TransactionLoad load;
+  private final TransactionBody<T> body;
+  private final Consumer<Result<Committed<T>>> done;
+  private final long startedAt;
+
+  /** The keys at which this transaction may have a turn. */
+  private final Set<String> turns = new LinkedHashSet<>();
+
+  private long turnId;
+  private int attempts;
+
+  OptimisticTransaction(Store store, TransactionBody<T> body, Consumer<Result<Committed<T>>> done) {
+    this.store = store;
+    this.records = store.records.transactions();
+    this.load = store.transactions;
+    this.body = body;
+    this.done = done;
+    this.startedAt = store.world.now();
+  }
+
+  void begin() {
+    load.running++;
+    new Attempt().run();
+  }
+
+  private final class Attempt implements TransactionBody.Reader {
+    /** The records that came with the turns, which the body may or may not read. */
+    private final Map<String, Observation> granted = new LinkedHashMap<>();
+
+    private final Map<String, Observation> reads = new LinkedHashMap<>();
+    private final Timer timeout = store.world.after(timeLeft(), this::timedOut);
+    private long runningSince;
+    private long bytes;
+    private boolean isDecided;
+    private boolean hasEnded;
+
+    void takeTurns(Turn turn) {
+      fetch(
+          List.copyOf(turns),
+          Optional.of(turn),
+          granted,
+          result -> {
+            if (result.isOk()) {
+              run();
+            }
+          });
+    }
+
+    void run() {
+      attempts++;
+      runningSince = store.world.now();
+      body.run(this, this::decided);
+    }
+
+    @Override
+    public void read(List<String> keys, Consumer<Result<List<Entry>>> answered) {
+      keys.stream()
+          .filter(granted::containsKey)
+          .forEach(key -> reads.put(key, granted.remove(key)));
+      List<String> missing = keys.stream().filter(key -> !reads.containsKey(key)).toList();
+      fetch(
+          missing,
+          Optional.empty(),
+          reads,
+          result -> answered.accept(result.map(count -> keys.stream().map(this::entry).toList())));
+    }
+
+    private Entry entry(String key) {
+      return Store.entry(key, Objects.requireNonNull(reads.get(key)).record());
+    }
+
+    private void fetch(
+        List<String> keys,
+        Optional<Turn> turn,
+        Map<String, Observation> into,
+        Consumer<Result<Integer>> answered) {
+      if (isDecided || hasEnded) {
+        answered.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended"));
+        return;
+      }
+      Callbacks.<String, Result<Observation>>gather(
+          keys,
+          (key, read) ->
+              records.read(
+                  key, turn, store.timeout, result -> read.accept(result.then(this::counted))),
+          results -> {
+            Result<List<Observation>> all = Result.all(results);
+            all.proceed(this::end, found -> found.forEach(each -> into.put(each.key(), each)));
+            answered.accept(
+                all.then(
+                    found ->
+                        hasEnded
+                            ? Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended")
+                            : Result.ok(found.size())));
+          });
+    }
+
+    private Result<Observation> counted(Observation read) {
+      return take(read.record().value().map(Bytes::size).orElse(0))
+          .<Result<Observation>>map(Result::failed)
+          .orElseGet(() -> Result.ok(read));
+    }
+
+    private Optional<Failure> take(long more) {
+      if (hasEnded) {
+        return Optional.empty();
+      }
+      if (load.bytes + more > TransactionLoad.MAX_BYTES) {
+        String reason = "running transactions already hold %d bytes of values; retry later";
+        return Optional.of(Failure.of(Failure.Kind.OVERLOADED, reason.formatted(load.bytes)));
+      }
+      bytes += more;
+      load.bytes += more;
+      return Optional.empty();
+    }
+
+    private void decided(Decision<T> decision) {
+      if (isDecided || hasEnded) {
+        return;
+      }
+      isDecided = true;
+      timeout.cancel();
+      List<Write> writes = decision.writes();
+      writes.stream()
+          .flatMap(write -> store.violation(write).stream())
+          .findFirst()
+          .or(() -> take(writes.stream().mapToLong(FieldRanges::bytes).sum()))
+          .ifPresentOrElse(failure -> end(Result.failed(failure)), () -> commit(decision));
+    }
+
+    private void commit(Decision<T> decision) {
+      Set<String> keys = new LinkedHashSet<>(reads.keySet());
+      decision.writes().forEach(write -> keys.add(write.key()));
+      turns.stream()
+          .filter(key -> !keys.contains(key))
+          .forEach(key -> records.release(key, turnId));
+      turns.retainAll(keys);
+      Consumer<Optional<List<Written>>> onOutcome =
+          outcomes ->
+              outcomes.ifPresentOrElse(
+                  written -> committed(decision, written), () -> conflicted(keys));
+      records.commit(
+          List.copyOf(reads.values()),
+          decision.writes(),
+          turnId,
+          store.timeout,
+          result -> result.proceed(this::end, onOutcome));
+    }
+
+    private void committed(Decision<T> decision, List<Written> outcomes) {
+      Map<String, Written> byKey = new LinkedHashMap<>();
+      for (int i = 0; i < outcomes.size(); i++) {
+        byKey.put(decision.writes().get(i).key(), outcomes.get(i));
+      }
+      turns.clear();
+      load.commits += decision.result().isOk() ? 1 : 0;
+      end(decision.result().map(result -> new Committed<>(result, byKey)));
+    }
+
+    private void conflicted(Set<String> keys) {
+      load.conflicts++;
+      if (attempts == MAX_ATTEMPTS) {
+        String reason =
+            "retries exhausted: %d attempts of the transaction conflicted with other writes";
+        end(Result.failed(Failure.Kind.RETRIES_EXHAUSTED, reason.formatted(attempts)));
+        return;
+      }
+      close();
+      turns.addAll(keys);
+      turnId = turnId == 0 ? 1 + store.world.random().nextLong(Long.MAX_VALUE) : turnId;
+      Duration length = since(runningSince).multipliedBy(2).plus(TURN_STEP.multipliedBy(attempts));
+      new Attempt()
+          .takeTurns(
+              new Turn(
+                  turnId,
+                  since(startedAt).toMillis(),
+                  Math.min(Turn.MAX_MILLIS, length.toMillis())));
+    }
+
+    private void timedOut() {
+      String reason =
+          "the transaction has outlasted its time limit of %s in attempt %d, and wrote nothing";
+      end(
+          Result.failed(
+              Failure.Kind.UNAVAILABLE, reason.formatted(DurationText.of(timeLimit()), attempts)));
+    }
+
+    private void close() {
+      hasEnded = true;
+      timeout.cancel();
+      load.bytes -= bytes;
+    }
+
+    private void end(Result<Committed<T>> result) {
+      if (!hasEnded) {
+        close();
+        turns.forEach(key -> records.release(key, turnId));
+        load.running--;
+        done.accept(result);
+      }
+    }
+  }
+
+  private Duration since(long nanos) {
+    return Duration.ofNanos(store.world.now() - nanos);
+  }
+
+  private Duration timeLimit() {
+    return store.timeout.multipliedBy(Store.UPDATE_TIMEOUTS);
+  }
+
+  private Duration timeLeft() {
+    Duration left = timeLimit().minus(since(startedAt));
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+}

@@ -1,0 +1,44 @@
+package io.kringle.store.protocol;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The logic of a transaction, which runs once for each attempt.
+ *
+ * @param <T> the result of a run
+ */
+@FunctionalInterface
+public interface TransactionBody<T> {
+  /** Reads as needed, and then calls {@code done} once, within a step. */
+  void run(Reader reader, Consumer<Decision<T>> done);
+
+  /** Reads for one attempt. Call it within a step. */
+  interface Reader {
+    /**
+     * Reads valid keys that the attempt has not read yet. A failure ends the transaction.
+     *
+     * @param done receives the entries in order
+     */
+    void read(List<String> keys, Consumer<Result<List<KeyValues.Entry>>> done);
+  }
+
+  /**
+   * What a run has decided. It counts only if the reads of the run are valid.
+   *
+   * @param writes valid, and with distinct keys; empty if the result is a failure
+   */
+  record Decision<T>(List<Write> writes, Result<T> result) {
+    public static <T> Decision<T> failed(Failure failure) {
+      return new Decision<>(List.of(), Result.failed(failure));
+    }
+  }
+
+  /** The result of the committed run, and the outcomes of its writes by key. */
+  record Committed<T>(T result, Map<String, WriteOutcome.Written> writes) {}
+}

@@ -1,0 +1,65 @@
+package io.kringle.store.protocol;
+
+import io.kringle.Names;
+import io.kringle.Transaction;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.replication.Write;
+import io.kringle.replication.messages.stored.FieldRanges;
+import java.util.Optional;
+
+/** Checks the keys and values of a transaction. Thread-safe. */
+public final class TransactionLimits {
+  public static final Failure NO_KEYS = invalid("the transaction reads and writes no key");
+
+  private TransactionLimits() {}
+
+  /** Checks a key, with which the transaction has {@code count} distinct keys. */
+  public static Optional<Failure> ofKey(String key, int count) {
+    if (count > Transaction.MAX_KEYS) {
+      return Optional.of(
+          invalid(
+              "the transaction has more than "
+                  + Transaction.MAX_KEYS
+                  + " keys, which is the maximum"));
+    }
+    if (key.startsWith(Names.INTERNAL)) {
+      return Optional.of(
+          invalid(
+              "the key "
+                  + Names.abbreviate(key)
+                  + " is reserved; a transaction cannot use the keys below "
+                  + Names.INTERNAL));
+    }
+    return FieldRanges.validateKey(key).map(TransactionLimits::invalid);
+  }
+
+  /** Checks the value and the time to live of a write. */
+  public static Optional<Failure> ofWrite(Write write) {
+    int size = write.value().map(Bytes::size).orElse(0);
+    if (size > Transaction.MAX_VALUE_BYTES) {
+      String reason = "the value for %s has %d bytes; the maximum in a transaction is %d";
+      return Optional.of(
+          Failure.of(
+              Failure.Kind.TOO_LARGE,
+              reason.formatted(Names.abbreviate(write.key()), size, Transaction.MAX_VALUE_BYTES)));
+    }
+    return FieldRanges.validateTtl(write.timeToLive()).map(TransactionLimits::invalid);
+  }
+
+  /** Checks the total size of the values that a transaction has read and written. */
+  public static Optional<Failure> ofBytes(long bytes) {
+    return bytes <= Transaction.MAX_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            Failure.of(
+                Failure.Kind.TOO_LARGE,
+                "the values of the transaction exceed the maximum of "
+                    + Transaction.MAX_BYTES
+                    + " bytes"));
+  }
+
+  static Failure invalid(String message) {
+    return Failure.of(Failure.Kind.INVALID, message);
+  }
+}

@@ -1,0 +1,25 @@
+package io.kringle.store.protocol;
+
+/** Bounds and counts the transactions that this node runs. */
+public final class TransactionLoad {
+  /** Further transactions fail with {@code OVERLOADED}. */
+  static final int MAX_RUNNING = 10_000;
+
+  /** The same, for the values that running transactions have read or are writing. */
+  static final long MAX_BYTES = 64L << 20;
+
+  int running;
+  long bytes;
+  long commits;
+  long conflicts;
+
+  /** Returns the number of transactions that have been committed. */
+  public long commits() {
+    return commits;
+  }
+
+  /** Returns the number of attempts that have ended in a conflict. */
+  public long conflicts() {
+    return conflicts;
+  }
+}

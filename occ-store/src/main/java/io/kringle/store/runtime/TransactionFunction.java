@@ -1,0 +1,88 @@
+package io.kringle.store.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.ServiceException;
+import io.kringle.Transaction;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.store.protocol.KeyValues;
+import io.kringle.store.protocol.TransactionBody;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Runs the application's function for each attempt of one transaction, on a handler thread. */
+final class TransactionFunction<T> {
+  private final Function<Transaction, T> function;
+  private final CallQueue calls;
+  private final long token;
+
+  /** What the latest run has thrown, by the failure that stands for it. */
+  private volatile Optional<Map.Entry<Failure, Throwable>> thrown = Optional.empty();
+
+  TransactionFunction(Function<Transaction, T> function, CallQueue calls, long token) {
+    this.function = Objects.requireNonNull(function, "the function is null");
+    this.calls = calls;
+    this.token = token;
+  }
+
+  /** Returns the body for one instance of the node. */
+  TransactionBody<T> on(Executor threads, ProtocolStack stack) {
+    return (reader, done) ->
+        threads.execute(
+            () -> {
+              LiveTransaction transaction =
+                  new LiveTransaction(keys -> read(stack, reader, keys), token);
+              TransactionBody.Decision<T> decision = transaction.end(apply(transaction));
+              calls.enter(stack, () -> done.accept(decision));
+            });
+  }
+
+  /** The transaction has been admitted as a call, so its reads do not count against the limit. */
+  private List<KeyValues.Entry> read(
+      ProtocolStack owner, TransactionBody.Reader reader, List<String> keys) {
+    return calls
+        .<List<KeyValues.Entry>>cleanUp(
+            (stack, done) -> {
+              if (stack.equals(owner)) {
+                reader.read(keys, done);
+              } else {
+                done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the node has restarted"));
+              }
+            })
+        .await();
+  }
+
+  // Justification for the broad catch: the caller of the transaction gets the exception as a cause.
+  @SuppressWarnings("IllegalCatch")
+  private Result<T> apply(Transaction transaction) {
+    try {
+      return Result.ok(Objects.requireNonNull(function.apply(transaction), "it returned null"));
+    } catch (Throwable exception) {
+      Failure failure =
+          Failure.of(
+              Failure.Kind.REFUSED,
+              "the transaction's function threw " + ApiFailures.reason(exception));
+      thrown = Optional.of(Map.entry(failure, exception));
+      return Result.failed(failure);
+    }
+  }
+
+  /** Translates the failure of the transaction. A run that was repeated has left no trace. */
+  KringleException exception(Failure failure) {
+    Throwable cause =
+        thrown.filter(each -> each.getKey().equals(failure)).map(Map.Entry::getValue).orElse(null);
+    if (cause instanceof ServiceException expected) {
+      return expected;
+    }
+    return cause == null
+        ? ApiFailures.of(failure)
+        : new KringleException(KringleException.Kind.REFUSED, failure.message(), cause);
+  }
+}

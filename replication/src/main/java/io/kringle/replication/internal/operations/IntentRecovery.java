@@ -1,0 +1,103 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.common.Result;
+import io.kringle.replication.Edit.Settle.Step;
+import io.kringle.replication.Reads;
+import io.kringle.replication.Transactions;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.internal.group.RaftGroups;
+import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.ring.Id;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Finishes or aborts the transactions whose intents have outlasted {@link
+ * Transactions#INTENT_TIMEOUT} in an arc that this node leads. The primary's log orders an abort
+ * and the coordinator's commit, so it is safe to recover any transaction at any time.
+ */
+final class IntentRecovery {
+  /** Further overdue intents wait for the next check. */
+  private static final int MAX_RUNNING = 4_096;
+
+  private final ReplicationContext node;
+  private final RaftGroups groups;
+  private final IntentRequests requests;
+  private final Set<String> running = new HashSet<>();
+  private long recovered;
+
+  IntentRecovery(ReplicationContext node, RaftGroups groups, IntentRequests requests) {
+    this.node = node;
+    this.groups = groups;
+    this.requests = requests;
+  }
+
+  long recovered() {
+    return recovered;
+  }
+
+  void check() {
+    node.intents.all().forEach(this::check);
+  }
+
+  private void check(String key, long preparedAt) {
+    Id id = Id.ofKey(key);
+    if (groups.at(id).isEmpty()) {
+      node.intents.forget(key);
+    } else if (leading(id).filter(replica -> isOverdue(replica, preparedAt)).isPresent()
+        && running.size() < MAX_RUNNING
+        && running.add(key)
+        && !node.waiting.inOrder(id, key.length(), Reads.record(id, key), () -> examine(id, key))) {
+      running.remove(key);
+    }
+  }
+
+  private Optional<Replica> leading(Id id) {
+    return groups
+        .at(id)
+        .filter(group -> group.service().filter(RecordService::isSettled).isPresent())
+        .map(group -> group.replica);
+  }
+
+  private static boolean isOverdue(Replica replica, long preparedAt) {
+    return replica.clock.now() - preparedAt >= Transactions.INTENT_TIMEOUT.toMillis();
+  }
+
+  private void examine(Id id, String key) {
+    Optional<Replica> replica = leading(id);
+    Optional<StoredState> state = replica.flatMap(here -> here.read(id, key));
+    state.ifPresent(current -> node.intents.note(key, current));
+    state
+        .flatMap(StoredState::intent)
+        .filter(intent -> isOverdue(replica.orElseThrow(), intent.time()))
+        .ifPresentOrElse(
+            intent -> recover(key, intent.transaction(), intent.primary(), intent.others()),
+            () -> running.remove(key));
+  }
+
+  private void recover(String key, long transaction, String primary, List<String> others) {
+    boolean isPrimary = key.equals(primary);
+    Consumer<Result<List<Boolean>>> done =
+        result -> {
+          running.remove(key);
+          recovered += isPrimary && result.isOk() ? 1 : 0;
+        };
+    Consumer<List<Boolean>> decided =
+        decision -> {
+          boolean isCommitted = decision.get(0);
+          if (isPrimary && isCommitted) {
+            requests.finish(transaction, primary, others, done);
+          } else {
+            Step step = isCommitted ? Step.APPLY : Step.ABORT;
+            requests.settleAll(isPrimary ? others : List.of(key), transaction, step, done);
+          }
+        };
+    requests.settleAll(
+        List.of(primary), transaction, Step.ABORT, result -> result.proceed(done, decided));
+  }
+}

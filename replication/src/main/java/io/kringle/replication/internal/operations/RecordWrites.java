@@ -1,0 +1,69 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.Names;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.UpdateAttempt;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Sends this node's valid writes of single records, each exactly once despite retries. */
+final class RecordWrites {
+  final Session session;
+  private final OperationClient client;
+
+  RecordWrites(OperationClient client) {
+    this.client = client;
+    this.session = new Session(client.node.world.random().nextLong());
+  }
+
+  /** Sends a write, and extracts a value from the reply. */
+  <T> void send(
+      Write write,
+      Optional<UpdateAttempt> update,
+      long turn,
+      Duration timeout,
+      Function<RecordMessage.WriteReply, T> value,
+      Consumer<Result<T>> done) {
+    RecordMessage.WriteRequest pending = session.begin(write, update, turn);
+    client.call(
+        Id.ofKey(write.key()),
+        pending,
+        timeout,
+        RecordMessage.WriteReply.class,
+        Function.identity(),
+        result -> {
+          session.end(pending);
+          done.accept(
+              result.then(reply -> checked(write, reply.outcome()).map(ok -> value.apply(reply))));
+        });
+  }
+
+  /** Sends a write of a transaction. */
+  void send(Write write, long turn, Duration timeout, Consumer<Result<WriteOutcome>> done) {
+    send(write, Optional.empty(), turn, timeout, RecordMessage.WriteReply::outcome, done);
+  }
+
+  static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
+    if (!write.canYield(outcome)) {
+      return Result.failed(
+          Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
+    }
+    return outcome instanceof WriteOutcome.Fenced fenced
+        ? Result.failed(
+            Failure.Kind.FENCED,
+            Names.abbreviate(write.key())
+                + " has seen the fencing token "
+                + fenced.fence()
+                + ", which is newer than "
+                + write.token()
+                + "; stop writing, and acquire the lease again")
+        : Result.ok(outcome);
+  }
+}

@@ -1,0 +1,176 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Callbacks;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.Transactions;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.WriteOutcome.Written;
+import io.kringle.replication.internal.group.RaftGroups;
+import io.kringle.replication.messages.TransactionMessage;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Executes the reads and commits of this node's transactions, and recovers abandoned ones. */
+public final class RingTransactions implements Transactions {
+  /** The maximum number of commits that have intents. Further commits fail. */
+  private static final int MAX_COMMITS = 10_000;
+
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final OperationClient client;
+  private final AtomicCommit.Requests requests;
+  private final IntentRecovery recovery;
+  private final List<Runnable> whenDrained = new ArrayList<>();
+  private int commits;
+
+  RingTransactions(OperationClient client, RecordWrites writes, RaftGroups groups) {
+    this.client = client;
+    this.requests = new AtomicCommit.Requests(writes, new IntentRequests(writes), this::validate);
+    this.recovery = new IntentRecovery(client.node, groups, requests.intents());
+  }
+
+  @Override
+  public void read(
+      String key, Optional<Turn> turn, Duration timeout, Consumer<Result<Observation>> done) {
+    client.call(
+        Id.ofKey(key),
+        new TransactionMessage.Observe(key, turn),
+        timeout,
+        TransactionMessage.Observed.class,
+        reply -> new Observation(key, reply.record().versioned(), reply.index()),
+        done);
+  }
+
+  @Override
+  public void commit(
+      List<Observation> reads,
+      List<Write> writes,
+      long turn,
+      Duration timeout,
+      Consumer<Result<Optional<List<Written>>>> done) {
+    Map<String, Observation> onlyRead = new LinkedHashMap<>();
+    reads.forEach(read -> onlyRead.put(read.key(), read));
+    List<Write> conditional = new ArrayList<>();
+    for (Write write : writes) {
+      Observation read = onlyRead.remove(write.key());
+      conditional.add(
+          write.with(
+              read == null ? WriteCondition.NONE : WriteCondition.version(read.record().version()),
+              write.edit()));
+    }
+    if (writes.isEmpty()) {
+      commitReads(reads, turn, timeout, done);
+    } else if (writes.size() == 1 && onlyRead.isEmpty()) {
+      requests
+          .writes()
+          .send(
+              conditional.get(0),
+              turn,
+              timeout,
+              result -> done.accept(result.map(RingTransactions::alone)));
+    } else if (commits >= MAX_COMMITS) {
+      client.fail(
+          done,
+          Failure.Kind.OVERLOADED,
+          MAX_COMMITS + " transactions are already committing; retry later");
+    } else {
+      commits++;
+      long id = client.node.world.random().nextLong();
+      AtomicCommit.Plan plan =
+          new AtomicCommit.Plan(id, turn, conditional, List.copyOf(onlyRead.values()));
+      new AtomicCommit(requests, plan, timeout, done, this::finished).begin();
+    }
+  }
+
+  private static Optional<List<Written>> alone(WriteOutcome outcome) {
+    return outcome instanceof Written written ? Optional.of(List.of(written)) : Optional.empty();
+  }
+
+  /** A single read is linearizable by itself. */
+  private void commitReads(
+      List<Observation> reads,
+      long turn,
+      Duration timeout,
+      Consumer<Result<Optional<List<Written>>>> done) {
+    Optional<List<Written>> committed = Optional.of(List.of());
+    if (reads.size() <= 1) {
+      reads.forEach(read -> release(read.key(), turn));
+      client.later(done, Result.ok(committed));
+    } else {
+      validate(
+          reads,
+          turn,
+          timeout,
+          result -> done.accept(result.map(isValid -> committed.filter(same -> isValid))));
+    }
+  }
+
+  private void validate(
+      List<Observation> reads, long turn, Duration timeout, Consumer<Result<Boolean>> done) {
+    Callbacks.<Observation, Result<Boolean>>gather(
+        reads,
+        (read, checked) ->
+            client.call(
+                Id.ofKey(read.key()),
+                new TransactionMessage.Validate(
+                    read.key(), read.record().version(), read.index(), turn),
+                timeout,
+                TransactionMessage.Validated.class,
+                TransactionMessage.Validated::isUnchanged,
+                checked),
+        results -> done.accept(Result.all(results).map(all -> !all.contains(false))));
+  }
+
+  @Override
+  public void release(String key, long turn) {
+    if (turn != 0) {
+      validate(
+          List.of(new Observation(key, Versioned.NEVER, 0)), turn, RELEASE_TIMEOUT, ignored -> {});
+    }
+  }
+
+  @Override
+  public void drain(Runnable done) {
+    if (commits == 0) {
+      done.run();
+    } else {
+      whenDrained.add(done);
+      client.node.world.after(DRAIN_TIMEOUT, this::drained);
+    }
+  }
+
+  private void finished() {
+    if (--commits == 0) {
+      drained();
+    }
+  }
+
+  private void drained() {
+    List<Runnable> waiting = List.copyOf(whenDrained);
+    whenDrained.clear();
+    waiting.forEach(Runnable::run);
+  }
+
+  /**
+   * Starts to recover the overdue intents of the arcs that this node leads. Called twice a second.
+   */
+  public void recoverOverdue() {
+    recovery.check();
+  }
+
+  @Override
+  public long recovered() {
+    return recovery.recovered();
+  }
+}

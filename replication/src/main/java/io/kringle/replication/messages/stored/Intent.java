@@ -1,0 +1,57 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Write;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The staged write of a transaction, in the record that it will change. No other write changes the
+ * record meanwhile, and its value does not expire.
+ *
+ * <p>Invariants: the intent of the primary is created before the others, and if it is committed, it
+ * is removed after them. So a transaction whose primary has no intent will apply no further write.
+ *
+ * @param primary the key whose intent holds the decision
+ * @param others at the primary, the other keys that the transaction writes; otherwise empty
+ * @param time the arc's time at the prepare
+ * @param version the version that the write will create
+ * @param write empty if a restored value has superseded it
+ * @param isCommitted only ever true at the primary
+ */
+public record Intent(
+    long transaction,
+    String primary,
+    List<String> others,
+    long time,
+    long version,
+    Optional<Write> write,
+    boolean isCommitted) {
+
+  public Intent {
+    others = List.copyOf(others);
+  }
+
+  static Intent of(Edit.Prepare prepare, Write write, long time, long version) {
+    Optional<Edit> edit =
+        prepare.keepsExpiry() ? Optional.of(new Edit.KeepExpiry()) : Optional.empty();
+    Optional<Write> staged = Optional.of(write.with(WriteCondition.NONE, edit));
+    return new Intent(
+        prepare.transaction(), prepare.primary(), prepare.others(), time, version, staged, false);
+  }
+
+  Intent committed() {
+    return new Intent(transaction, primary, others, time, version, write, true);
+  }
+
+  Intent superseded() {
+    return new Intent(transaction, primary, others, time, version, Optional.empty(), isCommitted);
+  }
+
+  /** Returns the size of the staged value. */
+  public int valueBytes() {
+    return write.flatMap(Write::value).map(Bytes::size).orElse(0);
+  }
+}
