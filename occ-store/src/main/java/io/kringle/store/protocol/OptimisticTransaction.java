@@ -120,11 +120,12 @@ final class OptimisticTransaction<T> {
         answered.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended"));
         return;
       }
+      // Many older transactions may be in line for a turn.
+      Duration limit = turn.isPresent() ? timeLimit() : store.timeout;
       Callbacks.<String, Result<Observation>>gather(
           keys,
           (key, read) ->
-              records.read(
-                  key, turn, store.timeout, result -> read.accept(result.then(this::counted))),
+              records.read(key, turn, limit, result -> read.accept(result.then(this::counted))),
           results -> {
             Result<List<Observation>> all = Result.all(results);
             all.proceed(this::end, found -> found.forEach(each -> into.put(each.key(), each)));

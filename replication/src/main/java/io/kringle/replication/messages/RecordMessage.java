@@ -108,6 +108,12 @@ public sealed interface RecordMessage extends ClientMessage {
           endedBefore);
     }
 
+    /** Creates a request without a turn. */
+    public WriteRequest(
+        OpId op, Write write, long born, long endedBefore, Optional<UpdateAttempt> update) {
+      this(op, write, born, endedBefore, update, 0);
+    }
+
     /** Creates a request that belongs to no update. */
     public WriteRequest(OpId op, Write write, long born, long endedBefore) {
       this(op, write, born, endedBefore, Optional.empty(), 0);

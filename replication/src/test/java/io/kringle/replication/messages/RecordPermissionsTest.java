@@ -6,6 +6,7 @@ import io.kringle.Names;
 import io.kringle.WriteCondition;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.replication.Edit;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.OpId;
@@ -47,6 +48,11 @@ final class RecordPermissionsTest {
         new OpId(1, 1), new Write(key, WriteCondition.NONE, Optional.empty()), 0, 0, update);
   }
 
+  private static Message prepare(String primary, List<String> others) {
+    Write write = Write.of("app/a", new Edit.Prepare(1, primary, others, false));
+    return new RecordMessage.WriteRequest(new OpId(1, 1), write, 0, 0);
+  }
+
   private static Message scan(String prefix, boolean keysOnly, boolean countOnly) {
     return new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, prefix, "", 1, keysOnly, countOnly);
   }
@@ -55,6 +61,8 @@ final class RecordPermissionsTest {
     return List.of(
         new RecordMessage.Read(key),
         new RecordMessage.ReadStale(key),
+        new TransactionMessage.Observe(key, Optional.empty()),
+        new TransactionMessage.Validate(key, 1, 1, 0),
         new RecordMessage.ReadAll(List.of("app/a", key)),
         scan(key, false, false),
         scan(key, true, true),
@@ -64,6 +72,8 @@ final class RecordPermissionsTest {
   private static List<Message> writes(String key) {
     return List.of(
         write(key, Optional.empty()),
+        prepare(key, List.of()),
+        prepare("app/a", List.of(key)),
         new RecordMessage.WriteAll(
             List.of(write("app/a", Optional.empty()), write(key, Optional.empty()))));
   }

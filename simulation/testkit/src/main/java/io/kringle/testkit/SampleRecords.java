@@ -29,7 +29,8 @@ public final class SampleRecords {
           new Scalars(300, 70_000, 1.5, TEXT),
           new Scalars(20, 70_000, 1.5, TEXT),
           new Scalars(1, 1, 1, TEXT),
-          new Scalars(1, 1, 1, "0123456789abcdef".repeat(4)));
+          new Scalars(1, 1, 1, "0123456789abcdef".repeat(4)),
+          new Scalars(0, 1, 1, TEXT));
 
   private record Scalars(int ofInts, long ofLongs, double ofDoubles, String text) {}
 

@@ -49,8 +49,8 @@ final class ClientOperation extends Deadline {
   private static final Failure LOCKED =
       Failure.of(
           Failure.Kind.UNAVAILABLE,
-          "a transaction holds the key, and cannot finish while the range of one of its other keys"
-              + " has no leader; retry later");
+          "a transaction holds the key, and may be waiting for a range without a leader; retry"
+              + " later");
 
   private final OperationClient client;
   private final ReplicationContext node;
@@ -71,6 +71,7 @@ final class ClientOperation extends Deadline {
   private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
   private int backOffs;
+  private long sentAt;
 
   /** Replies to earlier attempts are ignored. */
   private int attempt;
@@ -165,6 +166,7 @@ final class ClientOperation extends Deadline {
   /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */
   private void sending(long applied) {
     sent = true;
+    sentAt = node.world.now();
     if (request instanceof ClientMessage.Mutation mutation && !maybeAppended) {
       request = mutation.bornAt(applied);
     }
@@ -246,6 +248,10 @@ final class ClientOperation extends Deadline {
 
   /** The leader may hold the next attempt, so a write without enough time left ends now. */
   private void locked() {
+    if (node.world.now() - sentAt >= Duration.ofMillis(MAX_BACK_OFF_MILLIS).toNanos()) {
+      // The leader has done the waiting, and a longer pause would forfeit the place in line.
+      backOffs = 0;
+    }
     if (request instanceof ClientMessage.Mutation) {
       refused(LOCKED);
     } else {
