@@ -17,11 +17,13 @@ import io.kringle.RetryPolicy;
 import io.kringle.SagaState;
 import io.kringle.ScanOptions;
 import io.kringle.Schedule;
+import io.kringle.StoreWrite;
 import io.kringle.SubscribeOptions;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.WriteCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,6 +92,10 @@ record Workload(String name) {
     all.add(store.increment(name + "/counter", 1));
     all.add(store.putAll(Map.of(name + "/batch", BYTES)));
     all.add(store.guardedBy(1).put(name + "/fenced", "value"));
+    all.add(
+        store.commit(
+            Map.of(name + "/guard", WriteCondition.ABSENT),
+            List.of(StoreWrite.put(name + "/from", BYTES), StoreWrite.put(name + "/to", BYTES))));
     KringleTopics topics = node.topics();
     all.add(topics.publish(name, "message"));
     all.add(topics.publishOnce(name + "/other", "key", BYTES));

@@ -17,6 +17,7 @@ import io.kringle.MemberChange;
 import io.kringle.NearCacheOptions;
 import io.kringle.Registration;
 import io.kringle.ScanOptions;
+import io.kringle.StoreWrite;
 import io.kringle.Update;
 import io.kringle.common.access.Role;
 import io.kringle.node.permissions.Operation.Caller;
@@ -113,6 +114,23 @@ final class Operations {
         Scope.KEY_WITH_ALL_ROLES,
         at -> at.client().store().update(at.name(), old -> Update.set(BYTES)),
         READ,
+        WRITE);
+    add(
+        "store.transact",
+        Scope.KEY_WITH_ALL_ROLES,
+        at -> at.client().store().transact(tx -> tx.put(at.name(), tx.get(at.name() + "a").key())),
+        READ,
+        WRITE);
+    add(
+        "store.commit",
+        Scope.KEY,
+        at ->
+            at.client()
+                .store()
+                .commit(
+                    Map.of(),
+                    List.of(
+                        StoreWrite.put(at.name(), BYTES), StoreWrite.put(at.name() + "a", BYTES))),
         WRITE);
   }
 
