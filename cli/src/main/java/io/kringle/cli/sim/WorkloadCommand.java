@@ -15,8 +15,6 @@ import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
-import io.kringle.testkit.history.HistoryLine;
-import io.kringle.testkit.history.Operation;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -51,6 +49,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
 
   private final Workload workload;
   private int count;
+  private long historyLines;
 
   @Option(
       names = "--seeds",
@@ -119,7 +118,8 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     }
     if (workload.recordsHistory()) {
       String help =
-          "Write the client operations of up to 1000 seeds to this file, for 'sim check'.";
+          "Write the client operations of up to 1000 seeds to this file: those of store for"
+              + " 'sim check', and those of transactions for Elle.";
       spec.addOption(
           OptionSpec.builder(HISTORY)
               .paramLabel("FILE")
@@ -246,10 +246,11 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     }
   }
 
-  private static void write(RunResult result, Writer history, String file) {
+  private void write(RunResult result, Writer history, String file) {
     try {
-      for (Operation operation : result.history()) {
-        history.write(new HistoryLine(Optional.of(result.seed()), operation).toJson() + "\n");
+      for (String line : result.history().lines(historyLines)) {
+        history.write(line + "\n");
+        historyLines++;
       }
       history.flush();
     } catch (IOException full) {

@@ -2,6 +2,7 @@ package io.kringle.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.workload.HistoryText;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
@@ -27,7 +28,12 @@ final class SeedRunsTest {
     measured.max(DEPTH, seed % 9);
     measured.latency("call", seed % 9);
     return new RunResult(
-        seed, Optional.of("lost").filter(any -> seed == 8), measured, seed, List.of(), List.of());
+        seed,
+        Optional.of("lost").filter(any -> seed == 8),
+        measured,
+        seed,
+        List.of(),
+        HistoryText.NONE);
   }
 
   @Test

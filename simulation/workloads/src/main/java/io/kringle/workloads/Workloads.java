@@ -18,6 +18,7 @@ import io.kringle.workloads.store.StoreRun;
 import io.kringle.workloads.tasks.CallsActivity;
 import io.kringle.workloads.tasks.TasksActivity;
 import io.kringle.workloads.tasks.TasksRun;
+import io.kringle.workloads.transactions.TransactionsRun;
 import java.util.List;
 
 /** The list of all workloads. */
@@ -44,7 +45,8 @@ public final class Workloads {
           SagasRun.WORKLOAD,
           TasksRun.WORKLOAD,
           StoreRun.WORKLOAD,
-          TopicsRun.WORKLOAD);
+          TopicsRun.WORKLOAD,
+          TransactionsRun.WORKLOAD);
 
   private Workloads() {}
 }

@@ -86,7 +86,8 @@ public final class StackNode implements NodeUnderTest {
     after(Duration.ZERO, () -> stack.recover(arc, RecoveryConsent.LOSE_WRITES, done));
   }
 
-  List<ArcStorage.StoredRecord> recordsOf(Arc arc) {
+  /** Returns the locally stored records of an arc. */
+  public List<ArcStorage.StoredRecord> recordsOf(Arc arc) {
     return storage.scan(arc, Optional.empty(), Integer.MAX_VALUE);
   }
 

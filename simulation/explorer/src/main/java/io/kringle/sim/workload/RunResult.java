@@ -4,7 +4,6 @@ import io.kringle.sim.Figure;
 import io.kringle.sim.Measurements;
 import io.kringle.sim.RunContext;
 import io.kringle.testkit.Simulation;
-import io.kringle.testkit.history.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,7 +24,7 @@ public record RunResult(
     Measurements measurements,
     long traceHash,
     List<String> log,
-    List<Operation> history) {
+    HistoryText history) {
   /** Returns the result of a finished run that has no history. */
   public static RunResult of(RunContext context) {
     Simulation simulation = context.simulation();
@@ -36,10 +35,10 @@ public record RunResult(
         context.measured(),
         simulation.traceHash(),
         context.logLines(),
-        List.of());
+        HistoryText.NONE);
   }
 
-  public RunResult withHistory(List<Operation> operations) {
+  public RunResult withHistory(HistoryText operations) {
     return new RunResult(seed, violation, measurements, traceHash, log, operations);
   }
 

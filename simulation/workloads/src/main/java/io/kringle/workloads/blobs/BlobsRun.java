@@ -9,6 +9,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.sim.Figure;
 import io.kringle.sim.Measurements;
+import io.kringle.sim.workload.HistoryText;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.workloads.blobs.ModelNode.Copy;
@@ -85,7 +86,7 @@ final class BlobsRun {
       violation = Optional.of(String.valueOf(broken.getMessage()));
     }
     measure();
-    return new RunResult(seed, violation, measurements, network.traceHash(), log, List.of());
+    return new RunResult(seed, violation, measurements, network.traceHash(), log, HistoryText.NONE);
   }
 
   private void createNodes() {

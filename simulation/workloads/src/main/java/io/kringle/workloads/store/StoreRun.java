@@ -7,11 +7,13 @@ import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
+import io.kringle.sim.workload.HistoryText;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
+import io.kringle.testkit.history.HistoryLine;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.workloads.store.StoreHistory.Request;
@@ -120,7 +122,12 @@ public final class StoreRun {
   }
 
   RunResult run() {
-    return harness.run(this::execute).withHistory(history.operations());
+    return harness.run(this::execute).withHistory(jsonLines(config.seed(), history.operations()));
+  }
+
+  private static HistoryText jsonLines(long seed, List<Operation> operations) {
+    return firstLine ->
+        operations.stream().map(each -> new HistoryLine(Optional.of(seed), each).toJson()).toList();
   }
 
   private Optional<String> execute() {
