@@ -9,7 +9,12 @@ const HEIGHT = 96;
 /** These take as long as another holder, a handler or a transfer does, which says nothing about the ring. */
 const OPEN_ENDED = /operation="(lease_acquire|task_run|blob_put|blob_get)"/;
 
-/** The samples of the window, as [time, rate, failure rate, median, 99th percentile]. They outlive the page. */
+const TRANSACTIONS = ['committed', 'conflicts', 'recovered'];
+
+/**
+ * The samples of the window, as [time, rate, failure rate, median, 99th percentile, ...rates of TRANSACTIONS].
+ * They outlive the page.
+ */
 let samples = [];
 let previous;
 
@@ -24,6 +29,9 @@ function read(text) {
       const bound = Number(/\ble="([^"]+)"/.exec(labels)[1].replace('+Inf', 'Infinity'));
       reading.buckets.set(bound, (reading.buckets.get(bound) ?? 0) + Number(value));
     }
+  }
+  for (const name of TRANSACTIONS) {
+    reading[name] = Number(new RegExp(`^kringle_transactions_${name}_total\\S* (\\S+)$`, 'm').exec(text)?.[1] ?? 0);
   }
   return reading;
 }
@@ -49,7 +57,10 @@ async function sample() {
   if (before && after.total >= before.total && after.time > before.time) {
     const rate = (field) => (after[field] - before[field]) / (after.time - before.time);
     samples = samples.filter(([time]) => time > after.time - WINDOW_SECONDS);
-    samples.push([after.time, rate('total'), rate('failed'), quantile(0.5, before, after), quantile(0.99, before, after)]);
+    samples.push([
+      after.time, rate('total'), rate('failed'), quantile(0.5, before, after), quantile(0.99, before, after),
+      ...TRANSACTIONS.map(rate),
+    ]);
   }
   return samples;
 }
@@ -103,12 +114,20 @@ function Chart({ title, rows, series, unit }) {
 export function Traffic() {
   const rates = [{ label: 'Rate', column: 1, colour: 'hue-0' }, { label: 'Failed', column: 2, colour: 'hue-bad' }];
   const latencies = [{ label: 'Median', column: 3, colour: 'hue-1' }, { label: 'p99', column: 4, colour: 'hue-2' }];
+  const transactions = [
+    { label: 'Transactions', column: 5, colour: 'hue-0' },
+    { label: 'Conflicts', column: 6, colour: 'hue-2' },
+    { label: 'Recovered', column: 7, colour: 'hue-bad' },
+  ];
+  const perSecond = (rate) => `${format.count(Math.round(rate))}/s`;
   return html`
     <${Card} title="Operations of this node and its clients" actions=${html`<span class="muted">up to 2 minutes</span>`}>
       <${Loaded} from=${useLoad(sample, [])}>${(rows) => html`
         <div class="charts">
-          <${Chart} title="Rate" rows=${rows} series=${rates} unit=${(rate) => `${format.count(Math.round(rate))}/s`} />
+          <${Chart} title="Rate" rows=${rows} series=${rates} unit=${perSecond} />
           <${Chart} title="Latency" rows=${rows} series=${latencies} unit=${format.duration} />
+          ${TRANSACTIONS.some((name) => previous[name] > 0) && html`
+            <${Chart} title="Transactions of this node" rows=${rows} series=${transactions} unit=${perSecond} />`}
         </div>`}<//>
     <//>`;
 }
