@@ -170,6 +170,44 @@ final class AccessHttpTest {
   }
 
   @Test
+  void aTransactionNeedsThePrefixOfEveryKey() {
+    String token = token("\"read\", \"write\"", ", \"keys\": [\"tx/\"]");
+    String put = "{'put': 'tx/1', 'value': 'x'}";
+
+    for (String other :
+        List.of("{'get': 'other'}", "{'delete': 'other'}", "{'put': 'other', 'value': ''}")) {
+      GatewayFixture.assertProblem(transact(token, "", put + "," + other), 403);
+    }
+    GatewayFixture.assertProblem(transact(token, "{'key': 'other', 'version': 0}", put), 403);
+    GatewayFixture.assertProblem(transact(local, "{'key': '.kringle/a', 'version': 0}", put), 403);
+    assertThat(status(token, first, "/v1/kv/tx/1")).isEqualTo(404);
+    assertThat(transact(token, "{'key': 'tx/2', 'version': 0}", put).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void aTransactionNeedsTheRoleOfEveryOperationAndCondition() {
+    String reader = token("\"read\"", "");
+    String writer = token("\"write\"", "");
+    String absent = "{'key': 'roles/1', 'version': 0}";
+    String put = "{'put': 'roles/1', 'value': 'x'}";
+
+    GatewayFixture.assertProblem(transact(reader, "", put), 403);
+    GatewayFixture.assertProblem(transact(reader, "", "{'delete': 'roles/1'}"), 403);
+    GatewayFixture.assertProblem(transact(writer, "", put + ", {'get': 'roles/1'}"), 403);
+    GatewayFixture.assertProblem(transact(writer, absent, "{'delete': 'roles/2'}"), 403);
+    assertThat(transact(reader, absent, "{'get': 'roles/2'}").statusCode()).isEqualTo(200);
+    assertThat(transact(writer, absent, put).statusCode()).isEqualTo(200);
+    assertThat(transact(writer, absent, put).body()).contains("failed").doesNotContain("\"x\"");
+  }
+
+  private static HttpResponse<String> transact(String token, String conditions, String then) {
+    String body = "{'if': [" + conditions + "], 'then': [" + then + "]}";
+    return send(
+        by(token, first, "/v1/transactions")
+            .POST(BodyPublishers.ofString(body.replace('\'', '"'))));
+  }
+
+  @Test
   void tokenRecordsAreHiddenFromKeyValueApi() {
     String id = create("{\"name\": \"seen\", \"roles\": [\"read\"]}").path("id").asText();
     String key = ".kringle/tokens/" + id;

@@ -94,6 +94,15 @@ class SamplesTest {
   }
 
   @Test
+  void transfersSamplePrintsExpectedOutput() throws Exception {
+    List<String> lines = linesOf(Transfers::main);
+
+    assertThat(lines)
+        .containsExactly(
+            "insufficient-funds", "[70, 30]", "registered", "emails/ann@example.com is taken");
+  }
+
+  @Test
   void prefixScansSamplePrintsExpectedOutput() throws Exception {
     List<String> lines = linesOf(PrefixScans::main);
 

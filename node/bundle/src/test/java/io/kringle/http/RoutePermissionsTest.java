@@ -50,6 +50,7 @@ class RoutePermissionsTest {
       PUT /v1/fences/{key...} write
       DELETE /v1/fences/{key...} write
       POST /v1/kv:batch read,write
+      POST /v1/transactions read,write
       GET /v1/watch read
       GET /v1/caches monitor
       DELETE /v1/caches/{cache} write
@@ -250,6 +251,7 @@ class RoutePermissionsTest {
   private static final List<String> CHECKED_BY_HANDLER =
       List.of(
           "/v1/kv:batch",
+          "/v1/transactions",
           "/v1/topics",
           "/v1/queues",
           "/v1/sagas",

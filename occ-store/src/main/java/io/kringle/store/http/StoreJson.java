@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.ProblemJson;
 import io.kringle.http.model.RingJson;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,37 @@ public final class StoreJson {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifAbsent,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifPresent) {}
 
-  /** The response of {@code POST /v1/kv:batch}, in the order of the operations. */
+  /** The request of {@code POST /v1/transactions}. */
+  public record Transaction(
+      @JsonProperty("if") Optional<List<Condition>> conditions, Optional<List<Action>> then) {}
+
+  /** Requires that a key has a version; 0 requires that it has no value. */
+  public record Condition(
+      @JsonProperty(required = true) String key, @JsonProperty(required = true) long version) {}
+
+  /** An operation of a transaction, which has no condition of its own. */
+  public record Action(
+      Optional<String> get,
+      Optional<String> put,
+      Optional<String> delete,
+      Optional<String> value,
+      Optional<String> base64,
+      Optional<String> ttl,
+      Optional<String> contentType) {
+    Operation toOperation() {
+      return new Operation(
+          get, put, delete, value, base64, ttl, contentType, Optional.empty(), false, false);
+    }
+  }
+
+  /** The response 412 to a transaction; {@code failed} is absent if a write was fenced. */
+  public record TransactionProblem(
+      @JsonUnwrapped ProblemJson problem, Optional<List<FailedCondition>> failed) {}
+
+  /** A condition that did not hold, with the version that its key had instead. */
+  public record FailedCondition(String key, long version, long currentVersion) {}
+
+  /** The response to a batch or a transaction, in the order of the operations. */
   public record Results(List<Result> results) {}
 
   /** The result of an operation; {@code type} and {@code detail} describe a failure. */

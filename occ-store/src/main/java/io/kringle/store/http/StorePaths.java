@@ -7,6 +7,7 @@ public final class StorePaths {
   public static final String KEYS = RECORDS + ":keys";
   public static final String COUNT = RECORDS + ":count";
   public static final String BATCH = RECORDS + ":batch";
+  public static final String TRANSACTIONS = "/v1/transactions";
   public static final String COUNTER = "/v1/counters/{key...:KEY}";
   public static final String EXPIRY = "/v1/expiry/{key...:KEY}";
   public static final String FENCE = "/v1/fences/{key...:KEY}";

@@ -44,7 +44,9 @@ public final class StoreRoutes implements RouteProvider {
 
   @Override
   public List<Route> routes() {
-    return Stream.concat(prefixRoutes().stream(), recordRoutes().stream()).toList();
+    return Stream.of(prefixRoutes(), recordRoutes(), multiKeyRoutes())
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static List<Route> prefixRoutes() {
@@ -146,7 +148,11 @@ public final class StoreRoutes implements RouteProvider {
                 "makes a key forget its highest fencing token")
             .statuses(204, 412)
             .headers(FENCING_TOKEN)
-            .to(FenceHandlers::remove),
+            .to(FenceHandlers::remove));
+  }
+
+  private static List<Route> multiKeyRoutes() {
+    return List.of(
         post(
                 "batchRecords",
                 StorePaths.BATCH,
@@ -158,6 +164,14 @@ public final class StoreRoutes implements RouteProvider {
             .accepts(StoreJson.Batch.class)
             .returns(StoreJson.Results.class)
             .to(BatchHandler::handle),
+        post("transact", StorePaths.TRANSACTIONS, READ, "runs a [transaction](#transactions)")
+            .scope(Scope.HANDLER, WRITE)
+            .statuses(200, 412, 413, 415)
+            .headers(FENCING_TOKEN)
+            .accepts(StoreJson.Transaction.class)
+            .returns(StoreJson.Results.class)
+            .returns(Body.problem(StoreJson.TransactionProblem.class), 412)
+            .to(TransactionHandler::handle),
         get(
                 "watchRecords",
                 StorePaths.WATCH,

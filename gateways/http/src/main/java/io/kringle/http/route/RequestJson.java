@@ -102,7 +102,7 @@ public final class RequestJson {
     return switch (type == null ? "" : type.getSimpleName()) {
       case "String" -> "a string";
       case "boolean" -> "true or false";
-      case "Long" -> "an integer";
+      case "Long", "long" -> "an integer";
       case "List", "ArrayList" -> "an array";
       default -> "an object";
     };

@@ -1,0 +1,36 @@
+package io.kringle.store.http;
+
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Turns;
+import io.kringle.http.server.Response;
+import io.kringle.replication.Records;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Bounds the memory of a node's batches and transactions that read values. They take turns, each
+ * weighted by the most that it may read.
+ */
+final class BulkReads {
+  private static final int HEAP_DIVISOR = 4;
+
+  private final Turns turns = new Turns(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+
+  private BulkReads() {}
+
+  /** Calls a handler that reads this number of values, once there is memory for them. */
+  static CompletionStage<Response> run(
+      Request request, long reads, Supplier<CompletionStage<Response>> handler) {
+    if (reads == 0) {
+      return handler.get();
+    }
+    long bytes =
+        Math.min(Records.MAX_BATCH_BYTES, reads * request.context().settings().maxValueBytes());
+    return request
+        .context()
+        .frontend()
+        .shared(BulkReads.class, BulkReads::new)
+        .turns
+        .run(request.caller(), bytes, request.thread(), handler);
+  }
+}

@@ -1,0 +1,175 @@
+package io.kringle.store.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.Responses.json;
+
+import io.kringle.CommitResult;
+import io.kringle.KringleStore;
+import io.kringle.Names;
+import io.kringle.StoreEntry;
+import io.kringle.StoreWrite;
+import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
+import io.kringle.common.access.Grant;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.ProblemJson;
+import io.kringle.http.route.ContentType;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.RequestJson;
+import io.kringle.http.server.Response;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
+
+/**
+ * Handles a one-shot transaction ({@code /v1/transactions}). Requests and responses give a key
+ * without a value the version 0, whether or not it has a tombstone.
+ *
+ * <p>A get must not repeat another one. So the response holds each value of the transaction at most
+ * once, and the limits of {@link KringleStore#commit} bound its size before anything is written.
+ */
+final class TransactionHandler {
+  /** The expected versions by key. */
+  private final Map<String, Long> versions = new LinkedHashMap<>();
+
+  private final List<KeyOperation> operations = new ArrayList<>();
+  private final Set<String> writtenKeys = new HashSet<>();
+
+  /** The keys of the gets that see the stored value, and of those that follow a write. */
+  private final Set<String> storedReads = new LinkedHashSet<>();
+
+  private final Set<String> ownReads = new HashSet<>();
+
+  private TransactionHandler() {}
+
+  static CompletionStage<Response> handle(Request request) {
+    KringleStore store = FenceHandlers.guardedStore(request);
+    return request.read(
+        Request.MAX_BATCH_BYTES,
+        body -> {
+          StoreJson.Transaction json = RequestJson.parse(body, StoreJson.Transaction.class);
+          TransactionHandler transaction = new TransactionHandler();
+          json.conditions().orElse(List.of()).forEach(transaction::addCondition);
+          json.then().orElse(List.of()).forEach(transaction::addOperation);
+          transaction.authorize(request.caller());
+          int reads = transaction.versions.size() + transaction.storedReads.size();
+          return BulkReads.run(request, reads, () -> transaction.commit(store));
+        });
+  }
+
+  private void addCondition(StoreJson.Condition json) {
+    String item = "if[" + versions.size() + "]";
+    if (json.version() < 0) {
+      throw badRequest(item + ".version must not be negative");
+    }
+    if (versions.put(json.key(), json.version()) != null) {
+      throw badRequest(item + " repeats the key " + Names.abbreviate(json.key()));
+    }
+  }
+
+  private void addOperation(StoreJson.Action json) {
+    String item = "then[" + operations.size() + "]";
+    KeyOperation operation = KeyOperation.parse(item, json.toOperation());
+    String key = operation.key();
+    if (!operation.isRead()) {
+      writtenKeys.add(key);
+    } else if (!(writtenKeys.contains(key) ? ownReads : storedReads).add(key)) {
+      throw badRequest(item + " repeats an earlier get of " + Names.abbreviate(key));
+    }
+    operations.add(operation);
+  }
+
+  /** A condition reveals a version, which a writer of the key may know, as with If-Match. */
+  private void authorize(Grant caller) {
+    operations.forEach(operation -> operation.authorize(caller));
+    versions.keySet().stream()
+        .filter(key -> !writtenKeys.contains(key))
+        .forEach(key -> new KeyOperation(key, Optional.empty()).authorize(caller));
+  }
+
+  private CompletionStage<Response> commit(KringleStore store) {
+    Map<String, WriteCondition> conditions = new LinkedHashMap<>();
+    versions.forEach(
+        (key, version) ->
+            conditions.put(
+                key, version == 0 ? WriteCondition.ABSENT : WriteCondition.version(version)));
+    List<StoreWrite> writes =
+        operations.stream().flatMap(operation -> operation.write().stream()).toList();
+    // The response may be large, so it is encoded neither on the node's loop nor on a connection's.
+    return store
+        .commit(conditions, writes, List.copyOf(storedReads))
+        .thenApplyAsync(
+            result -> result.committed() ? committed(result) : rejected(result.failed()),
+            ForkJoinPool.commonPool());
+  }
+
+  private Response committed(CommitResult commit) {
+    Map<String, StoreEntry> current = new HashMap<>();
+    commit.reads().forEach(entry -> current.put(entry.key(), entry));
+    Iterator<WriteResult> outcomes = commit.writes().iterator();
+    List<StoreJson.Result> results = new ArrayList<>();
+    for (KeyOperation operation : operations) {
+      if (operation.isRead()) {
+        StoreEntry entry = Objects.requireNonNull(current.get(operation.key()));
+        results.add(KeyOperation.found(entry, version(entry)));
+      } else {
+        StoreWrite write = operation.write().orElseThrow();
+        WriteResult outcome = outcomes.next();
+        StoreEntry entry =
+            new StoreEntry(
+                write.key(),
+                outcome.version(),
+                write.value(),
+                write.contentType(),
+                write.timeToLive(),
+                OptionalLong.empty());
+        current.put(write.key(), entry);
+        results.add(KeyOperation.written(write, outcome, version(entry)));
+      }
+    }
+    return json(200, new StoreJson.Results(results));
+  }
+
+  private Response rejected(List<StoreEntry> entries) {
+    List<StoreJson.FailedCondition> failed = entries.stream().map(this::failed).toList();
+    StoreJson.FailedCondition first = failed.get(0);
+    String detail =
+        "%d of %d conditions failed, and nothing was written: %s has %s, but must have %s"
+            .formatted(
+                failed.size(),
+                versions.size(),
+                Names.abbreviate(first.key()),
+                describe(first.currentVersion()),
+                describe(first.version()));
+    ProblemJson problem = new ProblemException(412, detail).json();
+    return Response.of(
+        412,
+        ContentType.PROBLEM,
+        HttpJson.write(new StoreJson.TransactionProblem(problem, Optional.of(failed))));
+  }
+
+  private StoreJson.FailedCondition failed(StoreEntry entry) {
+    long expected = Objects.requireNonNull(versions.get(entry.key()));
+    return new StoreJson.FailedCondition(entry.key(), expected, version(entry));
+  }
+
+  private static long version(StoreEntry entry) {
+    return entry.isPresent() ? entry.version() : 0;
+  }
+
+  private static String describe(long version) {
+    return version == 0 ? "no value" : "version " + version;
+  }
+}
