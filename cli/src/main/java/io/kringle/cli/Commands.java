@@ -25,6 +25,7 @@ import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.store.LoadCommand;
 import io.kringle.cli.store.ScanCommand;
 import io.kringle.cli.store.StoreCommands;
+import io.kringle.cli.store.TransactCommand;
 import io.kringle.cli.store.WatchCommand;
 import io.kringle.cli.tasks.QueueCommand;
 import io.kringle.cli.tasks.ScheduleCommand;
@@ -62,6 +63,7 @@ final class Commands {
           method(StoreCommands.class, "increment"),
           method(StoreCommands.class, "expiry"),
           method(StoreCommands.class, "fence"),
+          TransactCommand.class,
           ScanCommand.class,
           method(StoreCommands.class, "count"),
           LoadCommand.class,

@@ -7,8 +7,10 @@ import io.kringle.caches.http.CachePaths;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -76,11 +79,15 @@ class CommandsOnARealNodeTest {
   }
 
   private String output(String... arguments) {
+    return output(Exit.DONE, arguments);
+  }
+
+  private String output(int exit, String... arguments) {
     PrintStream original = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
     try {
-      assertThat(run(arguments)).isEqualTo(Exit.DONE);
+      assertThat(run(arguments)).as("%s", err).isEqualTo(exit);
     } finally {
       System.setOut(original);
     }
@@ -104,6 +111,55 @@ class CommandsOnARealNodeTest {
     assertThat(output("fence", "guarded", "--json")).isEqualTo("{\"key\":\"guarded\",\"fence\":6}");
     assertThat(output("fence", "guarded", "--remove")).isEqualTo("none");
     assertThat(run("delete", "guarded", "--fence", "4")).isEqualTo(Exit.DONE);
+  }
+
+  @Test
+  void transactPrintsResultsOrFailedConditions() throws IOException {
+    String json =
+        """
+        {"if": [{"key": "t/a", "version": 0}],
+         "then": [{"get": "t/a"}, {"put": "t/a", "value": "1\\n"}, {"get": "t/a"},
+                  {"put": "t/b", "base64": "AP8="}, {"get": "t/b"}]}
+        """;
+    String file = Files.writeString(directory.resolve("create.json"), json).toString();
+
+    assertThat(output("transact", file).lines())
+        .containsExactly(
+            "t/a\tabsent\t0",
+            "t/a\tcreated\t1",
+            "t/a\tfound\t1\t1\\n",
+            "t/b\tcreated\t1",
+            "t/b\tfound\t1\t\\x00\\xff");
+    assertThat(output(Exit.CONFLICT, "transact", file)).isEmpty();
+    assertThat(err.toString()).contains("'t/a' has version 1, but must have no value");
+    assertThat(output(Exit.CONFLICT, "transact", file, "--json"))
+        .endsWith("\"failed\":[{\"key\":\"t/a\",\"version\":0,\"currentVersion\":1}]}");
+    assertThat(run("transact", file + ".missing")).isEqualTo(Exit.USAGE);
+  }
+
+  @Test
+  void transactReadsStandardInput() {
+    String put = "{\"then\": [{\"put\": \"piped\", \"value\": \"1\"}]}";
+
+    assertThat(transact(put, Exit.DONE, "--fence=5", "--json"))
+        .isEqualTo("{\"results\":[{\"key\":\"piped\",\"status\":201,\"version\":1}]}");
+    assertThat(transact(put, Exit.DONE, "-")).isEqualTo("piped\treplaced\t2");
+    assertThat(transact(put, Exit.FENCED, "--fence=4")).isEmpty();
+    assertThat(transact("{\"then\": [{\"delete\": \"piped\"}]}", Exit.DONE))
+        .isEqualTo("piped\tdeleted\t0");
+    assertThat(transact("", Exit.USAGE)).isEmpty();
+    assertThat(transact("{", Exit.USAGE, "--json")).isEmpty();
+  }
+
+  private String transact(String json, int exit, String... options) {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(json.getBytes(UTF_8)));
+    try {
+      return output(
+          exit, Stream.concat(Stream.of("transact"), Stream.of(options)).toArray(String[]::new));
+    } finally {
+      System.setIn(original);
+    }
   }
 
   @Test

@@ -69,6 +69,7 @@ class MainTest {
             "increment",
             "expiry",
             "fence",
+            "transact",
             "locate",
             "status",
             "clients",
