@@ -168,7 +168,7 @@ record LiveStore(
   @Override
   public KringleFuture<Long> deleteByPrefix(String prefix) {
     ScanOptions options = ScanOptions.prefix(prefix).withLimit(ScanOptions.MAX_LIMIT);
-    return PrefixDeletion.start(this, options, true).thenApply(DeletedPage::deleted);
+    return PrefixDeletion.start(this, calls, options, true).thenApply(DeletedPage::deleted);
   }
 
   @Override
@@ -177,7 +177,7 @@ record LiveStore(
         ? calls.failed(
             new KringleException(
                 KringleException.Kind.INVALID, "a deletion cannot skip unavailable ranges"))
-        : PrefixDeletion.start(this, options, false);
+        : PrefixDeletion.start(this, calls, options, false);
   }
 
   @Override

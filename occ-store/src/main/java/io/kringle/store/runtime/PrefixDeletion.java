@@ -4,11 +4,13 @@ import io.kringle.DeletedPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.ScanOptions;
 import io.kringle.StoreWrite;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,23 +21,25 @@ import java.util.concurrent.CompletableFuture;
  * Only one step is in flight at a time.
  */
 final class PrefixDeletion {
-  private final LiveStore store;
+  private final KringleStore store;
   private final ScanOptions options;
   private final boolean allPages;
   private final CompletableFuture<DeletedPage> result = new CompletableFuture<>();
   private long deleted;
 
-  private PrefixDeletion(LiveStore store, ScanOptions options, boolean allPages) {
+  private PrefixDeletion(KringleStore store, ScanOptions options, boolean allPages) {
     this.store = store;
     this.options = options;
     this.allPages = allPages;
   }
 
-  static KringleFuture<DeletedPage> start(LiveStore store, ScanOptions options, boolean allPages) {
-    return store.calls().validating(() -> new PrefixDeletion(store, options, allPages).start());
+  static KringleFuture<DeletedPage> start(
+      KringleStore store, CallQueue calls, ScanOptions options, boolean allPages) {
+    return calls.validating(
+        () -> calls.expose(new PrefixDeletion(store, options, allPages).start()));
   }
 
-  private KringleFuture<DeletedPage> start() {
+  private CompletableFuture<DeletedPage> start() {
     if (options.prefix().isEmpty()) {
       throw new IllegalArgumentException("the prefix is empty, which would delete every key");
     }
@@ -44,7 +48,7 @@ final class PrefixDeletion {
           "keys that begin with " + Names.INTERNAL + " are reserved");
     }
     deletePage(options.after());
-    return store.calls().expose(result);
+    return result;
   }
 
   /** Completes the result directly: a chain of one stage per page could overflow the stack. */
