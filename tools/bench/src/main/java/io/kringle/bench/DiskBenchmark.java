@@ -56,10 +56,8 @@ public final class DiskBenchmark {
     List<Round> rounds = new ArrayList<>();
     try (BenchRing disk = ring("os");
         BenchRing memory = ring("memory")) {
-      for (BenchRing ring : List.of(disk, memory)) {
-        ring.awaitReplicated();
-        Load.preload(CACHED_KEYS, number -> ring.node().store().put(key(number), Load.payload()));
-      }
+      preload(disk);
+      preload(memory);
       for (int i = -options.number("warm-up"); i < options.number("rounds"); i++) {
         Measured get = drive(disk, options, () -> disk.node().store().get(randomKey()));
         long before = WrittenBytes.total();
@@ -79,17 +77,23 @@ public final class DiskBenchmark {
         NodeRole.PLAIN, durability, BenchRing.COPIES, BenchRing.COPIES, "open", settings);
   }
 
+  /** Waits for a new ring, and stores a value for each {@link #randomKey}. */
+  static void preload(BenchRing ring) throws InterruptedException {
+    ring.awaitReplicated();
+    Load.preload(CACHED_KEYS, number -> ring.node().store().put(key(number), Load.payload()));
+  }
+
   private static Measured drive(
       BenchRing ring, BenchOptions options, Supplier<CompletionStage<?>> operation)
       throws InterruptedException {
     return ring.drive(Load.SATURATING, options.millis("millis"), operation);
   }
 
-  private static CompletionStage<?> put(Kringle node) {
+  static CompletionStage<?> put(Kringle node) {
     return node.store().put(randomKey(), randomValue(Load.PAYLOAD));
   }
 
-  private static String randomKey() {
+  static String randomKey() {
     return key(ThreadLocalRandom.current().nextInt(CACHED_KEYS));
   }
 
@@ -137,7 +141,7 @@ public final class DiskBenchmark {
         && holds;
   }
 
-  private static boolean printAgainstBaseline(String what, Measured round, int baseline) {
+  static boolean printAgainstBaseline(String what, Measured round, int baseline) {
     ResultLine line = new ResultLine().add("what=%s", what).add(round);
     if (baseline == 0) {
       line.printWithLoad();

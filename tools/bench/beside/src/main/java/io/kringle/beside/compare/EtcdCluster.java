@@ -6,6 +6,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
@@ -103,7 +104,11 @@ final class EtcdCluster implements Cluster {
     return found.getKvs().stream().map(entry -> entry.getValue().getBytes());
   }
 
-  private static ByteSequence bytes(String text) {
+  Txn txn() {
+    return store.txn();
+  }
+
+  static ByteSequence bytes(String text) {
     return ByteSequence.from(text, UTF_8);
   }
 }
