@@ -33,6 +33,7 @@ final class RecordCache {
   private Map<Bytes, Bytes> recent = new HashMap<>();
   private Map<Bytes, Bytes> older = new HashMap<>();
 
+  /** Counts an overwritten record once, so that writes alone do not evict records that fit. */
   private int recentBytes;
 
   // Justification: a record may have the same content as the marker.
@@ -59,8 +60,8 @@ final class RecordCache {
       remove(key);
       return;
     }
-    recent.put(key, record);
-    recentBytes += key.size() + record.size() + OVERHEAD;
+    Bytes replaced = recent.put(key, record);
+    recentBytes += bytes(key, record) - bytes(key, replaced);
     if (recentBytes > MAX_BYTES) {
       older = recent;
       recent = new HashMap<>();
@@ -94,7 +95,11 @@ final class RecordCache {
   }
 
   private void remove(Bytes key) {
-    recent.remove(key);
+    recentBytes -= bytes(key, recent.remove(key));
     older.remove(key);
+  }
+
+  private static int bytes(Bytes key, @Nullable Bytes record) {
+    return record == null ? 0 : key.size() + record.size() + OVERHEAD;
   }
 }

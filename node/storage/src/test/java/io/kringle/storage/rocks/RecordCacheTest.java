@@ -63,6 +63,18 @@ final class RecordCacheTest {
   }
 
   @Test
+  void overwritingOneRecordEvictsNoOther() {
+    RecordCache cache = new RecordCache();
+    Bytes record = Bytes.of(new byte[10_000]);
+    cache.read(key(0), record);
+    cache.read(key(1), record);
+    for (int i = 0; i < 3_000; i++) {
+      cache.written(List.of(new Change.Put(Table.RECORDS, key(1), record)));
+    }
+    assertThat(cache.find(key(0))).isPresent();
+  }
+
+  @Test
   void writeAloneDoesNotPopulateCache() {
     RecordCache cache = new RecordCache();
     cache.written(List.of(new Change.Put(Table.RECORDS, key(0), key(1))));
