@@ -2,12 +2,14 @@ package io.kringle.replication.internal.hints;
 
 import io.kringle.replication.messages.Hint;
 import io.kringle.ring.Arc;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Creates and merges the hints of one arc. Merging loses precision, but never a change. */
 public final class Hints {
+  private static final Comparator<Hint> BY_TEXT = (a, b) -> a.text().compareTo(b.text());
+
   private Hints() {}
 
   /** Returns the hint for one change. */
@@ -19,11 +21,19 @@ public final class Hints {
 
   /** Returns at most {@code max} hints that include the changes of the given ones in an arc. */
   public static List<Hint> merged(List<Hint> hints, Arc arc, int max) {
-    Map<String, Hint> byText = new TreeMap<>();
-    hints.forEach(hint -> byText.merge(hint.text(), hint, (a, b) -> ofSameText(a, b, arc)));
-    List<Hint> distinct = List.copyOf(byText.values());
+    List<Hint> sorted = new ArrayList<>(hints);
+    sorted.sort(BY_TEXT);
+    List<Hint> distinct = new ArrayList<>(sorted.size());
+    for (Hint hint : sorted) {
+      int last = distinct.size() - 1;
+      if (last >= 0 && distinct.get(last).text().equals(hint.text())) {
+        distinct.set(last, ofSameText(distinct.get(last), hint, arc));
+      } else {
+        distinct.add(hint);
+      }
+    }
     return distinct.size() <= max
-        ? distinct
+        ? List.copyOf(distinct)
         : Prefixes.runs(distinct, Hint::text, max).stream().map(run -> ofRun(run, arc)).toList();
   }
 
@@ -38,11 +48,13 @@ public final class Hints {
     if (run.size() == 1) {
       return run.get(0);
     }
-    return new Hint(
-        Prefixes.common(run.get(0).text(), run.get(run.size() - 1).text()),
-        false,
-        arc,
-        run.stream().mapToLong(Hint::first).min().orElseThrow(),
-        run.stream().mapToLong(Hint::last).max().orElseThrow());
+    long first = Long.MAX_VALUE;
+    long last = 0;
+    for (Hint hint : run) {
+      first = Math.min(first, hint.first());
+      last = Math.max(last, hint.last());
+    }
+    String prefix = Prefixes.common(run.get(0).text(), run.get(run.size() - 1).text());
+    return new Hint(prefix, false, arc, first, last);
   }
 }
