@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
+import io.kringle.StoreWrite;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +149,42 @@ final class BlobCommandTest {
       node.blobs().get("model", copy).await();
       assertThat(Arrays.hashCode(Files.readAllBytes(copy)))
           .isIn(Arrays.hashCode(old), Arrays.hashCode(content));
+    }
+  }
+
+  @Test
+  void aBlobThatIsReplacedAtEveryPageDoesNotDefeatABackupWithTransactions() throws IOException {
+    ByteArrayOutputStream backup = new ByteArrayOutputStream();
+    try (Kringle node = start()) {
+      List<StoreWrite> writes = List.of(StoreWrite.put("a", content), StoreWrite.put("b", content));
+      node.store().commit(Map.of(), writes).await();
+      alsoOut =
+          new FilterOutputStream(backup) {
+            private int versions;
+            private String id = putVersion();
+
+            private String putVersion() {
+              InputStream version = new ByteArrayInputStream(new byte[++versions]);
+              return node.blobs().put(version, BlobOptions.DEFAULT.name("model")).await().id();
+            }
+
+            /** The second version appears between the list of blobs and the snapshots. */
+            @Override
+            public void write(byte[] frame, int offset, int length) {
+              if (frame[offset] == 'P' || (frame[offset] == 'C' && versions == 1)) {
+                String old = id;
+                id = putVersion();
+                node.blobs().delete(old).await();
+              }
+              backup.write(frame, offset, length);
+            }
+          };
+      run(Exit.DONE, node, "backup", "-", "--blobs");
+      alsoOut = OutputStream.nullOutputStream();
+      Path saved = Files.write(directory.resolve("ring.backup"), backup.toByteArray());
+
+      assertThat(run(Exit.DONE, node, "backup", saved, "--verify"))
+          .contains("2 records", "2 blobs");
     }
   }
 

@@ -39,18 +39,23 @@ final class BackupRun {
     int attempts = 0;
     int cuts = 0;
     if (blobs.isPresent()) {
+      file.write(BackupFormat.WITH_BLOBS, new byte[0]);
       blobs.get().writeListed(file, progress);
     }
     while (true) {
       BackupService.Page page = ring.read(cursor);
       if (!page.cut().equals(cut)) {
-        if (++cuts > MAX_ATTEMPTS) {
+        if (page.cut().isPresent() && ++cuts > MAX_ATTEMPTS) {
           throw interrupted("the backup", blobs);
         }
         cut = page.cut();
         attempts = 0;
         verifier = new BackupVerifier();
         file.write(BackupFormat.RESTART, new byte[0]);
+        if (blobs.isPresent()) {
+          // A new blob may be deleted long before the page that describes it is read.
+          blobs.get().writeListed(file, progress);
+        }
       }
       if (page.missing()) {
         verifier.skipSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
@@ -74,6 +79,10 @@ final class BackupRun {
       file.write(BackupFormat.PAGE, page.content());
       if (blobs.isPresent() && !blobs.get().writeMissing(verifier, file, progress)) {
         // The snapshot describes a blob that is gone, and a newer snapshot will not.
+        if (cut.isPresent()) {
+          // The fewer blobs are left to copy after the next cut, the fewer can be deleted first.
+          blobs.get().writeListed(file, progress);
+        }
         cursor = cut.isEmpty() ? sectionStart : Optional.empty();
         continue;
       }

@@ -47,11 +47,11 @@ final class BlobBackup {
   }
 
   /**
-   * Starts a file with the blobs that exist now. The arcs then follow in quick succession, since
-   * only the blobs that are stored meanwhile remain. {@code progress} receives the file's size.
+   * Appends the blobs that exist now and that the file lacks. The arcs then follow in quick
+   * succession, since only the blobs that are stored meanwhile remain. {@code progress} receives
+   * the file's size.
    */
   void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
-    file.write(BackupFormat.WITH_BLOBS, new byte[0]);
     List<BlobInfo> listed = new ArrayList<>();
     try {
       ring.forEach(listed::add);
@@ -59,7 +59,9 @@ final class BlobBackup {
       // The list only saves time later: the sections decide which blobs the file needs.
     }
     for (BlobInfo blob : listed) {
-      write(blob, file, progress);
+      if (!written.contains(blob.id())) {
+        write(blob, file, progress);
+      }
     }
   }
 

@@ -67,7 +67,7 @@ final class VerifiedBackup {
         sections = Math.incrementExact(sections);
       } else if (frame.type() == BackupFormat.MISSING && payload.length == 2 * Id.BYTES) {
         verifier.skipSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
-      } else if (frame.type() == BackupFormat.RESTART) {
+      } else if (frame.type() == BackupFormat.RESTART && payload.length == 0) {
         verifier = new BackupVerifier();
         finished.clear();
       } else if (frame.type() == BackupFormat.PAGE) {

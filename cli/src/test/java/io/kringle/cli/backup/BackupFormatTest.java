@@ -19,6 +19,7 @@ import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
 import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
@@ -137,6 +138,33 @@ final class BackupFormatTest {
     assertRefused("no ring can have", file(Id.ZERO, new Row(HEAD.key(), RECORD.value())));
     assertRefused("no ring can have", file(Id.ZERO, new Row("key", ITEM.value())));
     assertRefused("no ring can have", file(Id.ZERO, new Row(CLOCK.key(), ITEM.value())));
+  }
+
+  @Test
+  void aRestartVoidsAllEarlierSections() throws IOException {
+    byte[] page = CODEC.encode(new Content(1_000, 3_000, 2, 0, List.of(RECORD)));
+    var section = new BackupFormat.Frame(BackupFormat.SECTION, new byte[2 * Id.BYTES]);
+    var rows = new BackupFormat.Frame(BackupFormat.PAGE, page);
+    var finished = new BackupFormat.Frame(BackupFormat.FINISHED, new byte[0]);
+    var restart = new BackupFormat.Frame((byte) 'R', new byte[0]);
+    byte[] file = prefixed(file(Id.ZERO, CLOCK, ITEM), section, rows, finished, restart);
+    List<byte[]> pages = new ArrayList<>();
+
+    verify(file).forEachPage(new ByteArrayInputStream(file), bytes -> {}, pages::add);
+
+    assertThat(pages).singleElement().isNotEqualTo(page);
+    assertThat(verify(file).summary().records()).isZero();
+    assertRefused("overlap", prefixed(file(Id.ZERO), section, rows, finished));
+    assertRefused(
+        "unknown frame", prefixed(sample(), new BackupFormat.Frame(restart.type(), page)));
+  }
+
+  @Test
+  void aFileWithAnIntentIsRefused() throws IOException {
+    Intent intent = new Intent(1, "key", List.of(), 0, 6, Optional.empty(), true);
+    StoredState undecided = ((StoredState) RECORD.value()).with(Optional.of(intent));
+
+    assertRefused("no ring can have", file(Id.ZERO, new Row("key", undecided)));
   }
 
   /** Returns a file with a blob whose header describes {@code BLOB}. */

@@ -66,7 +66,7 @@ public final class RecordService {
     this.collections = new CollectionService(replica, leadership, proposals);
     this.held = new HeldRequests(replica.node.world);
     this.turns = new TransactionTurns(replica.node.world);
-    this.pause = new DecisionPause(replica.node.world);
+    this.pause = new DecisionPause(replica.node.world, replica::range);
     this.writer = new RecordWriter(replica, proposals, this::admit, held, turns, pause);
     this.reader = new RecordReader(replica, leadership, reads, held);
     this.expiry = new ExpiryQueue(replica, leadership);
@@ -199,6 +199,7 @@ public final class RecordService {
 
   /** Notifies the waiting callers and the watches of applied entries. */
   public void applied(LogApplier.Effects effects) {
+    pause.expire();
     for (RecordMachine.Touched touched : effects.touched()) {
       expiry.update(touched.key(), touched.state());
     }

@@ -72,11 +72,12 @@ final class CutReader {
       client.later(done, Result.ok(page(cursor, Optional.empty(), Optional.empty())));
       return;
     }
+    Arc range = cursor.range(cursor.position());
     Bookmark after = new Bookmark(held.get().snapshot(), cursor.after().orElse(""));
     ReadPage request =
         new ReadPage(
             cursor.backup(),
-            cursor.range(cursor.position()).from(),
+            range.from(),
             Optional.empty(),
             Optional.of(after),
             cursor.includesCaches());
@@ -84,7 +85,12 @@ final class CutReader {
         held.get(),
         request,
         PageReply.class,
-        result -> proceed(cursor, result, reply -> decide(cursor, reply)));
+        // A forged cursor must not pass a snapshot off as that of another range.
+        result ->
+            proceed(
+                cursor,
+                result.map(reply -> reply.filter(page -> page.range().equals(range))),
+                reply -> decide(cursor, reply)));
   }
 
   private void decide(Cursor cursor, PageReply reply) {

@@ -38,8 +38,8 @@ final class CutTaker {
   private final Consumer<Result<Cursor>> done;
   private int attempts;
 
-  /** A range within one arc, or within a skipped range. */
-  private record Piece(Arc range, boolean isSkipped) {}
+  /** A range within {@code whole}, which is one arc or a skipped range. */
+  private record Piece(Arc range, Arc whole, boolean isSkipped) {}
 
   CutTaker(
       OperationClient client,
@@ -60,7 +60,7 @@ final class CutTaker {
         (sector, located) -> locate(sector.from(), sector.to(), new ArrayList<>(), located),
         results ->
             Result.all(results)
-                .proceed(done, all -> pause(all.stream().flatMap(List::stream).toList())));
+                .proceed(done, all -> pause(joined(all.stream().flatMap(List::stream).toList()))));
   }
 
   private void locate(Id at, Id end, List<Piece> found, Consumer<Result<List<Piece>>> located) {
@@ -68,7 +68,7 @@ final class CutTaker {
     Consumer<Arc> next =
         arc -> {
           Arc range = BackupSnapshots.remainder(arc, at, end);
-          found.add(new Piece(range, missing.isPresent()));
+          found.add(new Piece(range, arc, missing.isPresent()));
           if (range.to().equals(end)) {
             located.accept(Result.ok(found));
           } else {
@@ -86,6 +86,28 @@ final class CutTaker {
           reply -> reply.status().arc(),
           result -> result.proceed(located, next));
     }
+  }
+
+  /** Joins the pieces into which the borders of sectors have cut an arc or a skipped range. */
+  private static List<Piece> joined(List<Piece> pieces) {
+    List<Piece> starts = new ArrayList<>();
+    Piece previous = pieces.get(pieces.size() - 1);
+    for (Piece piece : pieces) {
+      if (!piece.whole().equals(previous.whole()) || piece.isSkipped() != previous.isSkipped()) {
+        starts.add(piece);
+      }
+      previous = piece;
+    }
+    if (starts.isEmpty()) {
+      starts.add(pieces.get(0));
+    }
+    List<Piece> joined = new ArrayList<>();
+    for (int i = 0; i < starts.size(); i++) {
+      Piece start = starts.get(i);
+      Id end = starts.get((i + 1) % starts.size()).range().from();
+      joined.add(new Piece(new Arc(start.range().from(), end), start.whole(), start.isSkipped()));
+    }
+    return joined;
   }
 
   private void pause(List<Piece> pieces) {
