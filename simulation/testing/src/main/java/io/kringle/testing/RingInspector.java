@@ -4,6 +4,7 @@ import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import java.util.List;
+import java.util.Optional;
 
 /** Looks inside the running nodes of a simulated ring, for Kringle's own checks. */
 public final class RingInspector {
@@ -28,6 +29,11 @@ public final class RingInspector {
   /** Returns the number of connections that a node has dialled since its start. */
   public static long handshakes(SimulatedRing<?> ring, int node) {
     return ring.up(node).instance().node().handshakes();
+  }
+
+  /** Returns the id of the ring that a node is in, if any. */
+  public static Optional<String> ringId(SimulatedRing<?> ring, int node) {
+    return stack(ring, node).ringId().map(Object::toString);
   }
 
   /** Returns the arcs that a node stores. */

@@ -134,7 +134,9 @@ public final class MemoryEngine implements BlobEngine {
     return CompletableFuture.completedFuture(
         new Upload() {
           @Override
-          public void push() {}
+          public void push() {
+            offer(manifest.id());
+          }
 
           @Override
           public Manifest manifest() {
@@ -146,6 +148,29 @@ public final class MemoryEngine implements BlobEngine {
             uploads.remove(manifest.id());
           }
         });
+  }
+
+  /** Completes the downloads of the reachable nodes, which cannot dial this one, during a put. */
+  private void offer(BlobId id) {
+    if (!uploads.contains(id)) {
+      return;
+    }
+    Consumer<List<Peer>> transfer =
+        peers -> {
+          peers.stream()
+              .flatMap(peer -> reachableDisks.apply(peer.id().toString()).stream())
+              .flatMap(target -> Stream.ofNullable(target.files.get(id)))
+              .forEach(copy -> copy.isComplete |= disk.has(id));
+          offer(id);
+        };
+    afterAnnouncing(id, true, transfer);
+  }
+
+  private void afterAnnouncing(BlobId id, boolean isComplete, Consumer<List<Peer>> transfer) {
+    var unused =
+        tracker
+            .announce(id, isComplete)
+            .thenAccept(peers -> node.clock().after(transferTime, () -> transfer.accept(peers)));
   }
 
   @Override
@@ -184,10 +209,7 @@ public final class MemoryEngine implements BlobEngine {
                     .anyMatch(source -> source.has(id));
             download(file, attempts - 1, done);
           };
-      var unused =
-          tracker
-              .announce(id, false)
-              .thenAccept(peers -> node.clock().after(transferTime, () -> transfer.accept(peers)));
+      afterAnnouncing(id, false, transfer);
     }
   }
 

@@ -6,6 +6,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.testing.RingInspector;
 import io.kringle.testing.SimulatedRing;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** One process with an embedded member or client, from its start to its end. */
@@ -52,6 +53,11 @@ public final class Application {
   /** Returns the arcs that a running member stores. */
   public List<ArcStatus> arcs() {
     return RingInspector.arcs(ring.get(), machine.number);
+  }
+
+  /** Returns the id of a running node's ring, if it has one. */
+  Optional<String> ringId() {
+    return RingInspector.ringId(ring.get(), machine.number);
   }
 
   /** Called before the next process starts on the same machine. */

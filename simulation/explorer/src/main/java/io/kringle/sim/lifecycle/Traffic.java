@@ -72,8 +72,7 @@ final class Traffic {
         started.add(process);
         activities.forEach(activity -> activity.start(process));
       }
-      context.onSuccess(
-          process.kringle().describe(), node -> node.ringId().ifPresent(id -> isIn(process, id)));
+      process.ringId().ifPresent(id -> isIn(process, id));
     }
     activities.forEach(Activity::check);
     context.after(interval(), this::watch);

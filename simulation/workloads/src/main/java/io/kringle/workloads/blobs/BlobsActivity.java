@@ -84,7 +84,10 @@ public final class BlobsActivity implements Activity {
         id ->
             nodes.stream()
                 .filter(
-                    other -> context.areConnected(node, other) && other.kringle().id().equals(id))
+                    other ->
+                        other.isRunning()
+                            && other.kringle().id().equals(id)
+                            && context.areConnected(node, other))
                 .findFirst()
                 .map(this::disk));
   }
