@@ -13,6 +13,7 @@ import io.kringle.workloads.pubsub.TopicsActivity;
 import io.kringle.workloads.pubsub.TopicsRun;
 import io.kringle.workloads.sagas.SagasActivity;
 import io.kringle.workloads.sagas.SagasRun;
+import io.kringle.workloads.store.BankActivity;
 import io.kringle.workloads.store.StoreActivity;
 import io.kringle.workloads.store.StoreRun;
 import io.kringle.workloads.tasks.CallsActivity;
@@ -33,7 +34,8 @@ public final class Workloads {
           TopicsActivity.PROVIDER,
           StoreActivity.PROVIDER,
           SagasActivity.PROVIDER,
-          TasksActivity.PROVIDER);
+          TasksActivity.PROVIDER,
+          BankActivity.PROVIDER);
 
   /** The subcommands of {@code kringle sim}, ordered by name. */
   public static final List<Workload> ALL =
