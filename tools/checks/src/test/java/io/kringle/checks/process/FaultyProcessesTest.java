@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * them things, and write down what they were told: no answer may contradict the others. {@code
  * -Dkringle.test.faults.seconds=60} goes on for longer, {@code -Dkringle.test.faults.seed=N} does
  * the same faults again, though processes are never the same twice. The history is left in {@code
- * target/histories} for {@code kringle sim check}.
+ * target/histories} for {@code kringle sim check}. A {@link Bank} runs transactions meanwhile.
  */
 @Tag("long")
 class FaultyProcessesTest {
@@ -51,7 +51,8 @@ class FaultyProcessesTest {
       ring.found(NAMES);
       ProcessFaults faults = new ProcessFaults(ring, NAMES, seed);
       List<Process> clients = startClients(ring);
-      try {
+      Bank bank = Bank.open(ring.bases(), seed);
+      try (bank) {
         faults.run(Duration.ofSeconds(SECONDS));
         ring.awaitWhole();
       } finally {
@@ -63,9 +64,11 @@ class FaultyProcessesTest {
 
       Map<String, Long> count = count(history);
       System.out.printf(
-          "seed %d: %d s, %d kills, %d pauses, %d operations %s%n",
-          seed, SECONDS, faults.kills(), faults.pauses(), history.size(), count);
+          "seed %d: %d s, %d kills, %d pauses, %d transfers, %d operations %s%n",
+          seed, SECONDS, faults.kills(), faults.pauses(), bank.transfers(), history.size(), count);
       RecordedHistory.assertInOrder(NAME, seed, history);
+      bank.audit();
+      assertThat(bank.transfers()).isPositive();
       assertThat(ring.hasBrokenDown()).isFalse();
       assertThat(faults.kills()).isPositive();
       assertThat(faults.pauses()).isPositive();

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * All nodes die at the same moment while they are written to, and no acknowledged write is missing
- * when they are back. {@code -Dkringle.test.killed.rounds=20} does it more often, {@code
- * -Dkringle.test.killed.seed=N} asks for the same things again.
+ * when they are back, nor half of a transaction. {@code -Dkringle.test.killed.rounds=20} does it
+ * more often, {@code -Dkringle.test.killed.seed=N} asks for the same things again.
  */
 @Tag("long")
 class KilledAtOnceTest {
@@ -38,6 +38,7 @@ class KilledAtOnceTest {
   private static final int KEYS = 40;
   private static final int MIN_WRITES = 50;
   private static final int MAX_WRITES = 500;
+  private static final int MIN_TRANSFERS = 5;
 
   private final long seed =
       Long.getLong("kringle.test.killed.seed", System.nanoTime() & 0xFFFF_FFFFL);
@@ -62,13 +63,19 @@ class KilledAtOnceTest {
 
   private void round(ProcessRing ring, int round) {
     List<String> ids = ring.nodes().stream().map(JvmNode::id).toList();
-    List<Operation> done = writeUntilAllAreDead(ring, round);
+    Bank bank = Bank.open(ring.bases(), seed + round);
+    List<Operation> done;
+    try (bank) {
+      Await.await().until(() -> bank.transfers() >= MIN_TRANSFERS);
+      done = writeUntilAllAreDead(ring, round);
+    }
     history.addAll(done);
     ring.startAll(NAMES, "--seeds", "127.0.0.1:1,127.0.0.1:2");
     ring.awaitWhole();
     assertThat(ring.nodes().stream().map(JvmNode::id)).containsExactlyElementsOf(ids);
     List<Operation> found = HistoryClients.readAll(-round, ring.bases(), KEYS);
     history.addAll(found);
+    bank.audit();
     Map<String, Long> acknowledged = acknowledged();
     assertThat(found)
         .as("seed %d, round %d", seed, round)
