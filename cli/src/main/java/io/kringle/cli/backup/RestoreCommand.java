@@ -128,7 +128,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
       if (summary.blobs() == 0) {
-        blobs.warnOfAll("was not in the backup; put the files again, or delete the blobs");
+        blobs.warnOfAll(
+            "was not in the backup; the ring adopts the files in kept blobs/ directories, and"
+                + " kringle status then names the blobs that you must put again or delete");
       }
     } else {
       long count = blobs.copied();

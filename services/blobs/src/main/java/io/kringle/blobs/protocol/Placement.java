@@ -225,6 +225,13 @@ final class Placement {
     }
     String reason =
         "only %d of the required %d nodes can store the blob; ".formatted(possible, needed);
+    if (!nodes.isSmallRing() && candidates.nodes().size() < needed) {
+      return Optional.of(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              reason
+                  + "copies stay within one leaf set. Ask for fewer, or raise ring.leaf-set-size"));
+    }
     return Optional.of(
         passedOver.values().stream().anyMatch(each -> each.is(CopyState.NO_SPACE))
             ? Failure.of(Failure.Kind.NO_SPACE, reason + "free disk space, or ask for fewer copies")
