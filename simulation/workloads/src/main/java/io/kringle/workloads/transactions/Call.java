@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class Call {
   static final Figure OK = Figure.total("ok", "calls that succeeded");
-  static final Figure FAILED = Figure.total("failed", "calls that failed without effect");
+  static final Figure ABORTED = Figure.total("aborted", "calls that failed without effect");
   static final Figure UNKNOWN = Figure.total("unknown", "calls with an unknown outcome");
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(1);
@@ -72,7 +72,7 @@ final class Call {
     outcome = Optional.of(outcomeOf(result));
     if (outcome.get() != Outcome.UNKNOWN) {
       context.count(UNKNOWN, -1);
-      context.count(result.isOk() ? OK : FAILED);
+      context.count(result.isOk() ? OK : ABORTED);
     }
   }
 

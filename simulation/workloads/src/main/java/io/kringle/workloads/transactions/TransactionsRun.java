@@ -63,7 +63,7 @@ public final class TransactionsRun {
               LISTS),
           List.of(
               Call.OK,
-              Call.FAILED,
+              Call.ABORTED,
               Call.UNKNOWN,
               Bank.TRANSFERS,
               Bank.AUDITS,
