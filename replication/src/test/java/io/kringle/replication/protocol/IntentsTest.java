@@ -178,6 +178,35 @@ final class IntentsTest {
     assertThat(List.of(text(node().get("a")), text(node().get("b")))).containsOnly("new");
   }
 
+  /** A merged arc continues from the earlier of two clocks. Found by {@code sim transactions}. */
+  @Test
+  void intentsAreRecoveredAfterAMergeHasSetTheClockBack() {
+    cluster.add();
+    assertThat(cluster.settles(Duration.ofMinutes(2))).isTrue();
+    cluster.run(ReplicationConfig.DEFAULT.mergeAfter().multipliedBy(2));
+    long hours = 0;
+    for (RaftGroup leader : cluster.leaders()) {
+      leader.replica.clock.advanceTo(Duration.ofHours(++hours).toMillis());
+    }
+    cluster.node(3).leave();
+    cluster.run(ReplicationConfig.DEFAULT.mergeAfter().minusSeconds(5));
+    int arcs = cluster.leaders().size();
+    int keys = 0;
+    while (keys < 500 && (cluster.leaders().size() > 3 || !cluster.coversCircleOnce())) {
+      String key = "key " + ++keys;
+      Edit edit = new Edit.Prepare(keys, key, List.of(), false);
+      node().write(put(key, "new").with(WriteCondition.NONE, Optional.of(edit)), Cluster.TIMEOUT);
+      cluster.run(Duration.ofMillis(100));
+    }
+    assertThat(cluster.leaders()).hasSizeLessThan(arcs);
+
+    cluster.run(BOUND);
+
+    for (int i = 1; i <= keys; i++) {
+      assertThat(text(node().get("key " + i))).isEqualTo("none");
+    }
+  }
+
   @Test
   void forcedRecoveryLeavesNoKeyBlocked() {
     prepareBoth("b");

@@ -64,8 +64,10 @@ final class IntentRecovery {
         .map(group -> group.replica);
   }
 
+  /** A merge can set the clock back by any amount, so an intent from the future is overdue too. */
   private static boolean isOverdue(Replica replica, long preparedAt) {
-    return replica.clock.now() - preparedAt >= Transactions.INTENT_TIMEOUT.toMillis();
+    long age = replica.clock.now() - preparedAt;
+    return age < 0 || age >= Transactions.INTENT_TIMEOUT.toMillis();
   }
 
   private void examine(Id id, String key) {
