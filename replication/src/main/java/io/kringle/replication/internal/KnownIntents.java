@@ -1,8 +1,11 @@
 package io.kringle.replication.internal;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.replication.Transactions;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StoredState;
-import java.util.LinkedHashMap;
+import io.kringle.ring.World;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -14,24 +17,51 @@ import java.util.Map;
 public final class KnownIntents {
   private static final int CAPACITY = 16_384;
 
-  /** The arc's time at each prepare. */
-  private final Map<String, Long> preparedAt = new BoundedMap<>(CAPACITY);
+  private final World world;
+  private final Map<String, Sighting> sightings = new BoundedMap<>(CAPACITY);
+
+  /**
+   * An intent that this node has seen.
+   *
+   * @param preparedAt the arc's time at the prepare
+   * @param seenAt this node's time when it first saw the intent
+   */
+  private record Sighting(long transaction, long preparedAt, long seenAt) {}
+
+  KnownIntents(World world) {
+    this.world = world;
+  }
 
   /** Takes note of the current state of a record. */
   public void note(String key, StoredState state) {
     if (state.intent().isPresent()) {
-      preparedAt.put(key, state.intent().get().time());
-    } else if (!preparedAt.isEmpty()) {
-      preparedAt.remove(key);
+      Intent intent = state.intent().get();
+      Sighting known = sightings.get(key);
+      if (known == null || known.transaction() != intent.transaction()) {
+        sightings.put(key, new Sighting(intent.transaction(), intent.time(), world.now()));
+      }
+    } else if (!sightings.isEmpty()) {
+      sightings.remove(key);
     }
   }
 
   public void forget(String key) {
-    preparedAt.remove(key);
+    sightings.remove(key);
   }
 
-  /** Returns a copy of the keys, oldest first, each with the arc's time at its prepare. */
-  public Map<String, Long> all() {
-    return new LinkedHashMap<>(preparedAt);
+  /** Returns a copy of the keys, oldest first. */
+  public List<String> keys() {
+    return List.copyOf(sightings.keySet());
+  }
+
+  /**
+   * Whether the intent of a key has outlasted its timeout. Either clock suffices: a merge can set
+   * the arc's clock back, and this node may have learned of the intent late.
+   */
+  public boolean isOverdue(String key, long arcTime) {
+    Sighting known = sightings.get(key);
+    return known != null
+        && (arcTime - known.preparedAt() >= Transactions.INTENT_TIMEOUT.toMillis()
+            || world.now() - known.seenAt() >= Transactions.INTENT_TIMEOUT.toNanos());
   }
 }

@@ -48,7 +48,7 @@ public final class ReplicationContext {
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex;
-  public final KnownIntents intents = new KnownIntents();
+  public final KnownIntents intents;
   public final SetAsideReplicas setAside = new SetAsideReplicas(this);
   public final Replicas replicas;
 
@@ -132,6 +132,7 @@ public final class ReplicationContext {
     this.history = new ChangeHistory(world);
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);
+    this.intents = new KnownIntents(world);
     this.keyIndex = new KeyIndex(this);
     this.waiting = new WaitingRequests(storage);
     this.leaderMemory = new LeaderMemory(world);

@@ -19,6 +19,7 @@ import io.kringle.Registration;
 import io.kringle.ScanOptions;
 import io.kringle.StoreWrite;
 import io.kringle.Update;
+import io.kringle.WriteCondition;
 import io.kringle.common.access.Role;
 import io.kringle.node.permissions.Operation.Caller;
 import io.kringle.node.permissions.Operation.Scope;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The rows of the permission matrix for records, blobs and the ring. Each has the roles of its HTTP
@@ -117,20 +119,22 @@ final class Operations {
         WRITE);
     add(
         "store.transact",
-        Scope.KEY_WITH_ALL_ROLES,
-        at -> at.client().store().transact(tx -> tx.put(at.name(), tx.get(at.name() + "a").key())),
-        READ,
-        WRITE);
-    add(
-        "store.commit",
         Scope.KEY,
         at ->
             at.client()
                 .store()
+                .transact(tx -> Stream.of("a", "b").forEach(key -> tx.put(at.name() + key, BYTES))),
+        WRITE);
+    add(
+        "store.commit",
+        Scope.KEY_WITH_ALL_ROLES,
+        at ->
+            at.client()
+                .store()
                 .commit(
-                    Map.of(),
-                    List.of(
-                        StoreWrite.put(at.name(), BYTES), StoreWrite.put(at.name() + "a", BYTES))),
+                    Map.of(at.name() + "a", WriteCondition.ABSENT),
+                    List.of(StoreWrite.put(at.name(), BYTES))),
+        READ,
         WRITE);
   }
 

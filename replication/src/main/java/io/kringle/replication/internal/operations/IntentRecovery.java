@@ -42,14 +42,14 @@ final class IntentRecovery {
   }
 
   void check() {
-    node.intents.all().forEach(this::check);
+    node.intents.keys().forEach(this::check);
   }
 
-  private void check(String key, long preparedAt) {
+  private void check(String key) {
     Id id = Id.ofKey(key);
     if (groups.at(id).isEmpty()) {
       node.intents.forget(key);
-    } else if (leading(id).filter(replica -> isOverdue(replica, preparedAt)).isPresent()
+    } else if (leading(id).filter(replica -> isOverdue(replica, key)).isPresent()
         && running.size() < MAX_RUNNING
         && running.add(key)
         && !node.waiting.inOrder(id, key.length(), Reads.record(id, key), () -> examine(id, key))) {
@@ -64,10 +64,8 @@ final class IntentRecovery {
         .map(group -> group.replica);
   }
 
-  /** A merge can set the clock back by any amount, so an intent from the future is overdue too. */
-  private static boolean isOverdue(Replica replica, long preparedAt) {
-    long age = replica.clock.now() - preparedAt;
-    return age < 0 || age >= Transactions.INTENT_TIMEOUT.toMillis();
+  private boolean isOverdue(Replica replica, String key) {
+    return node.intents.isOverdue(key, replica.clock.now());
   }
 
   private void examine(Id id, String key) {
@@ -76,7 +74,7 @@ final class IntentRecovery {
     state.ifPresent(current -> node.intents.note(key, current));
     state
         .flatMap(StoredState::intent)
-        .filter(intent -> isOverdue(replica.orElseThrow(), intent.time()))
+        .filter(intent -> isOverdue(replica.orElseThrow(), key))
         .ifPresentOrElse(
             intent -> recover(key, intent.transaction(), intent.primary(), intent.others()),
             () -> running.remove(key));
