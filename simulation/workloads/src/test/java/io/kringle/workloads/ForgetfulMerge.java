@@ -174,7 +174,8 @@ public final class ForgetfulMerge implements WorldFilter {
               keepsOutcomes ? state.done() : List.of(),
               state.forgotten(),
               state.contentType(),
-              fence);
+              fence,
+              state.intent());
       batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }

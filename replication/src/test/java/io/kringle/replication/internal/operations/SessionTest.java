@@ -13,7 +13,8 @@ final class SessionTest {
   private final Session session = new Session(7);
 
   private RecordMessage.WriteRequest begin() {
-    return session.begin(new Write("k", WriteCondition.NONE, Optional.empty()), Optional.empty());
+    return session.begin(
+        new Write("k", WriteCondition.NONE, Optional.empty()), Optional.empty(), 0);
   }
 
   @Test
