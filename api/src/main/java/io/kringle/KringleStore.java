@@ -322,11 +322,11 @@ public interface KringleStore {
    * transaction fails with {@code REFUSED} and the exception as the cause, or with the exception
    * itself if that is a {@link ServiceException}.
    *
-   * <p>Fails with {@code INVALID} if the function uses no key, with {@code RETRIES_EXHAUSTED} after
-   * the last conflict, and with {@code UNAVAILABLE} if it has not begun to commit within ten times
-   * {@code kringle.store.timeout}. Nothing was written, unless the kind is {@code OUTCOME_UNKNOWN}
-   * or {@code CLOSED}; then everything or nothing was. In a {@linkplain #guardedBy(long) guarded}
-   * view, every write carries the token.
+   * <p>Fails with {@code INVALID} if the function uses no key or the caller is such a function,
+   * with {@code RETRIES_EXHAUSTED} after the last conflict, and with {@code UNAVAILABLE} if it has
+   * not begun to commit within ten times {@code kringle.store.timeout}. Nothing was written, unless
+   * the kind is {@code OUTCOME_UNKNOWN} or {@code CLOSED}; then everything or nothing was. In a
+   * {@linkplain #guardedBy(long) guarded} view, every write carries the token.
    *
    * @param function runs on a handler thread, even in the view of {@link #onLoop}. It may block,
    *     and should have no other effects, because it may be called several times

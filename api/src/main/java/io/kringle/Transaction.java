@@ -33,7 +33,7 @@ public interface Transaction {
 
   /**
    * The maximum size of a written value. A record holds the old and the new value together until
-   * the transaction ends, and they must not exceed 950 KiB.
+   * the transaction ends, and with the written keys they must not exceed 950 KiB.
    */
   int MAX_VALUE_BYTES = 400 * 1024;
 

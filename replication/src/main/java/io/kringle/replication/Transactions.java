@@ -49,6 +49,12 @@ public interface Transactions {
       Duration timeout,
       Consumer<Result<Optional<List<WriteOutcome.Written>>>> done);
 
+  /**
+   * Returns a ticket above all that this node has heard of, so that the transactions that already
+   * wait go first (Lamport 1974, the bakery algorithm).
+   */
+  long nextTicket();
+
   /** Ends the turn at a key early, if the transaction still has it. */
   void release(String key, long turn);
 
@@ -70,20 +76,20 @@ public interface Transactions {
    * key. Turns only make transactions fair; correctness does not depend on them.
    *
    * @param id positive, and the same for all attempts of a transaction
-   * @param ageMillis the age of the transaction when this attempt began
+   * @param ticket from {@link #nextTicket}, and the same for all attempts; a lower one is older
    * @param millis how long the turn lasts at most; up to {@link #MAX_MILLIS}
    */
-  record Turn(long id, long ageMillis, long millis) {
+  record Turn(long id, long ticket, long millis) {
     /** Limits the time for which a dead transaction delays others. */
     public static final long MAX_MILLIS = 3_000;
 
     /** Orders transactions alike at every leader, so that none waits for another in a cycle. */
     public static final Comparator<Turn> OLDEST_FIRST =
-        Comparator.comparingLong(Turn::ageMillis).thenComparingLong(Turn::id).reversed();
+        Comparator.comparingLong(Turn::ticket).thenComparingLong(Turn::id);
 
     public Turn {
       Ranges.atLeast("the id of a turn", 1, id);
-      Ranges.notNegative("an age", ageMillis);
+      Ranges.number("a ticket", ticket);
       Ranges.atLeast("the length of a turn", 1, millis);
       Ranges.atMost("the length of a turn", MAX_MILLIS, millis);
     }

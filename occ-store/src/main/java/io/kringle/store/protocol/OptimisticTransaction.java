@@ -48,7 +48,10 @@ final class OptimisticTransaction<T> {
   /** The keys at which this transaction may have a turn. */
   private final Set<String> turns = new LinkedHashSet<>();
 
+  private Optional<TransactionQueues.Place> place = Optional.empty();
   private long turnId;
+  private long ticket;
+  private long turnMillis;
   private int attempts;
 
   OptimisticTransaction(Store store, TransactionBody<T> body, Consumer<Result<Committed<T>>> done) {
@@ -71,12 +74,15 @@ final class OptimisticTransaction<T> {
 
     private final Map<String, Observation> reads = new LinkedHashMap<>();
     private final Timer timeout = store.world.after(timeLeft(), this::timedOut);
+    private Timer slow = Timer.NONE;
     private long runningSince;
     private long bytes;
     private boolean isDecided;
     private boolean hasEnded;
 
-    void takeTurns(Turn turn) {
+    void takeTurns() {
+      ticket = ticket == 0 ? records.nextTicket() : ticket;
+      Turn turn = new Turn(turnId, ticket, turnMillis);
       fetch(
           List.copyOf(turns),
           Optional.of(turn),
@@ -91,6 +97,12 @@ final class OptimisticTransaction<T> {
     void run() {
       attempts++;
       runningSince = store.world.now();
+      if (place.isPresent()) {
+        // A function that blocks must not hold up the node's other transactions.
+        slow =
+            store.world.after(
+                Duration.ofMillis(turnMillis), OptimisticTransaction.this::leaveQueues);
+      }
       body.run(this, this::decided);
     }
 
@@ -162,6 +174,7 @@ final class OptimisticTransaction<T> {
         return;
       }
       isDecided = true;
+      slow.cancel();
       timeout.cancel();
       List<Write> writes = decision.writes();
       writes.stream()
@@ -212,12 +225,14 @@ final class OptimisticTransaction<T> {
       turns.addAll(keys);
       turnId = turnId == 0 ? 1 + store.world.random().nextLong(Long.MAX_VALUE) : turnId;
       Duration length = since(runningSince).multipliedBy(2).plus(TURN_STEP.multipliedBy(attempts));
-      new Attempt()
-          .takeTurns(
-              new Turn(
-                  turnId,
-                  since(startedAt).toMillis(),
-                  Math.min(Turn.MAX_MILLIS, length.toMillis())));
+      turnMillis = Math.min(Turn.MAX_MILLIS, length.toMillis());
+      Attempt next = new Attempt();
+      if (place.filter(own -> own.covers(keys)).isPresent()) {
+        next.takeTurns();
+      } else {
+        leaveQueues();
+        place = Optional.of(store.repetitions.join(keys, next::takeTurns));
+      }
     }
 
     private void timedOut() {
@@ -230,6 +245,7 @@ final class OptimisticTransaction<T> {
 
     private void close() {
       hasEnded = true;
+      slow.cancel();
       timeout.cancel();
       load.bytes -= bytes;
     }
@@ -238,10 +254,15 @@ final class OptimisticTransaction<T> {
       if (!hasEnded) {
         close();
         turns.forEach(key -> records.release(key, turnId));
+        leaveQueues();
         load.running--;
         done.accept(result);
       }
     }
+  }
+
+  private void leaveQueues() {
+    place.ifPresent(TransactionQueues.Place::leave);
   }
 
   private Duration since(long nanos) {

@@ -52,6 +52,7 @@ public final class Store implements KeyValues {
   private final int maxValueBytes;
   final UpdateQueues queues = new UpdateQueues();
   final DeferredCalls later;
+  final TransactionQueues repetitions;
   public final TransactionLoad transactions = new TransactionLoad();
 
   private int updatesInFlight;
@@ -60,6 +61,7 @@ public final class Store implements KeyValues {
     this.world = world;
     this.records = records;
     this.later = new DeferredCalls(world);
+    this.repetitions = new TransactionQueues(later);
     this.timeout = config.timeout();
     this.maxValueBytes = config.maxValueBytes();
   }

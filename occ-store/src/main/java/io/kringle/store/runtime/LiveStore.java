@@ -277,12 +277,16 @@ record LiveStore(
   @Override
   public <T> KringleFuture<T> transactAndGet(Function<Transaction, T> function) {
     TransactionFunction<T> runs = new TransactionFunction<>(function, calls, token);
-    return calls
-        .<TransactionBody.Committed<T>>ask(
-            "transact",
-            runs::exception,
-            (stack, done) -> values.apply(stack).transact(runs.on(transactions, stack), done))
-        .thenApply(TransactionBody.Committed::result);
+    return calls.validating(
+        () -> {
+          TransactionFunction.checkNotNested(calls);
+          return calls
+              .<TransactionBody.Committed<T>>ask(
+                  "transact",
+                  runs::exception,
+                  (stack, done) -> values.apply(stack).transact(runs.on(transactions, stack), done))
+              .thenApply(TransactionBody.Committed::result);
+        });
   }
 
   @Override

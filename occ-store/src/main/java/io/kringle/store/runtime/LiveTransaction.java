@@ -36,6 +36,9 @@ final class LiveTransaction implements Transaction {
   private final Map<String, StoreEntry> reads = new HashMap<>();
   private final Map<String, Write> writes = new LinkedHashMap<>();
 
+  /** The oldest fencing token with which each key was written; a later write may build on that. */
+  private final Map<String, Long> tokens = new HashMap<>();
+
   /** The first misuse or failed read, which the function cannot undo by catching it. */
   private volatile Optional<Failure> failure = Optional.empty();
 
@@ -123,8 +126,12 @@ final class LiveTransaction implements Transaction {
   }
 
   /** Stages a write. An update that keeps anything must follow a read of its key. */
-  void write(String key, Update<byte[]> update, long fencingToken) {
+  void write(String key, Update<byte[]> update, long guard) {
     use(key);
+    if (guard > 0 && update.writes()) {
+      tokens.merge(key, guard, Math::min);
+    }
+    long fencingToken = tokens.getOrDefault(key, 0L);
     if (update.value().isEmpty() && update.writes() && !reads.containsKey(key)) {
       // Deleting a key without a value must not create a version.
       writes.remove(key);

@@ -16,9 +16,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the application's function for each attempt of one transaction, on a handler thread. */
 final class TransactionFunction<T> {
+  /** The calls of the node whose transaction the current thread is running, if any. */
+  private static final ThreadLocal<@Nullable CallQueue> RUNNING = new ThreadLocal<>();
+
   private final Function<Transaction, T> function;
   private final CallQueue calls;
   private final long token;
@@ -30,6 +34,14 @@ final class TransactionFunction<T> {
     this.function = Objects.requireNonNull(function, "the function is null");
     this.calls = calls;
     this.token = token;
+  }
+
+  /** Nested functions could wait for ever for the threads of the outer ones. */
+  static void checkNotNested(CallQueue calls) {
+    if (calls.equals(RUNNING.get())) {
+      throw new IllegalArgumentException(
+          "a transaction cannot be started within the function of another; use that transaction");
+    }
   }
 
   /** Returns the body for one instance of the node. */
@@ -62,6 +74,7 @@ final class TransactionFunction<T> {
   // Justification for the broad catch: the caller of the transaction gets the exception as a cause.
   @SuppressWarnings("IllegalCatch")
   private Result<T> apply(Transaction transaction) {
+    RUNNING.set(calls);
     try {
       return Result.ok(Objects.requireNonNull(function.apply(transaction), "it returned null"));
     } catch (Throwable exception) {
@@ -71,6 +84,8 @@ final class TransactionFunction<T> {
               "the transaction's function threw " + ApiFailures.reason(exception));
       thrown = Optional.of(Map.entry(failure, exception));
       return Result.failed(failure);
+    } finally {
+      RUNNING.remove();
     }
   }
 

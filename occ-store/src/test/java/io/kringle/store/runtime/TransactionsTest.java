@@ -239,6 +239,47 @@ final class TransactionsTest {
   }
 
   @Test
+  void burstOnFewKeysNeedsFewRepetitions() {
+    List<KringleFuture<Void>> calls = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      List<String> keys = List.of("" + i % 4, "" + (i + 1) % 4);
+      calls.add(
+          ring.node(i % 3)
+              .store()
+              .transact(
+                  tx -> {
+                    runs.incrementAndGet();
+                    tx.getAll(keys)
+                        .forEach(entry -> tx.put(entry.key(), entry.text().orElse("") + "x"));
+                  }));
+    }
+    calls.forEach(KringleFuture::await);
+
+    assertThat(text("0")).hasSize(30);
+    assertThat(runs.get()).isLessThan(180);
+  }
+
+  @Test
+  void nestedTransactionIsRejected() {
+    KringleFuture<Void> outer = store.transact(tx -> transfer(store, 1, 2).await());
+
+    assertFails(Kind.REFUSED, outer).withMessageContaining("within the function of another");
+  }
+
+  @Test
+  void laterUnguardedWriteKeepsTheTokenOfAnEarlierOne() {
+    store.raiseFence("accounts/1", 10).await();
+
+    assertFails(
+        Kind.FENCED,
+        store.transact(
+            tx -> {
+              tx.map(accounts.guardedBy(5)).put("1", 1);
+              tx.map(accounts).update("1", old -> Update.set(old.orElseThrow() + 1));
+            }));
+  }
+
+  @Test
   void smallWritersDoNotStarveALargeTransaction() {
     AtomicBoolean isOver = new AtomicBoolean();
     for (int i = 0; i < 12; i++) {

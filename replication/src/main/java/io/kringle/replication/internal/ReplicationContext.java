@@ -75,6 +75,9 @@ public final class ReplicationContext {
   /** When each recent leaf departed, whether or not it shared a group with this node. */
   private final Map<Peer, Long> departedAt = new BoundedMap<>(MAX_DEPARTED);
 
+  /** The highest ticket of a transaction that this node has issued or heard of. */
+  public long lastTicket;
+
   private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 

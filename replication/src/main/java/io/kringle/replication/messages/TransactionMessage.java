@@ -17,10 +17,15 @@ public sealed interface TransactionMessage extends ClientMessage {
     }
   }
 
-  /** A record, and the applied index at which it was read. */
-  record Observed(RecordMessage.ReadReply record, long index) implements TransactionMessage, Reply {
+  /**
+   * A record, the applied index at which it was read, and the highest ticket that its leader has
+   * seen.
+   */
+  record Observed(RecordMessage.ReadReply record, long index, long lastTicket)
+      implements TransactionMessage, Reply {
     public Observed {
       Ranges.notNegative("an index", index);
+      Ranges.number("a ticket", lastTicket);
     }
   }
 

@@ -329,13 +329,13 @@ final class IntentsTest {
     observe("b", Optional.of(new Turn(1, 50, Turn.MAX_MILLIS)));
     Cluster.Answer<WriteOutcome> write = cluster.node(1).write(put("b", "plain"), Cluster.TIMEOUT);
     Cluster.Answer<Observation> younger = new Cluster.Answer<>();
-    Optional<Turn> young = Optional.of(new Turn(2, 10, Turn.MAX_MILLIS));
+    Optional<Turn> young = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS));
     node().later(Duration.ZERO, () -> transactions().read("b", young, Cluster.TIMEOUT, younger));
     assertThat(value(prepare(ID, put("b", "new"), "a"))).isEqualTo(new WriteOutcome.Contended());
     cluster.run(Duration.ofMillis(100));
     assertThat(write.isReachable()).isFalse();
 
-    Observation older = observe("b", Optional.of(new Turn(3, 90, 1_000)));
+    Observation older = observe("b", Optional.of(new Turn(3, 10, 1_000)));
 
     assertThat(older.record().value()).contains(Bytes.utf8("plain"));
     assertThat(younger.isReachable()).isFalse();

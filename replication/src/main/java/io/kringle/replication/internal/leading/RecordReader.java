@@ -53,7 +53,8 @@ final class RecordReader {
         reply ->
             done.accept(
                 reply instanceof RecordMessage.ReadReply record
-                    ? new TransactionMessage.Observed(record, replica.known())
+                    ? new TransactionMessage.Observed(
+                        record, replica.known(), replica.node.lastTicket)
                     : reply);
     if (hasTurn) {
       readAfterLog(id, key, until, stamped);

@@ -248,6 +248,10 @@ public final class RecordService {
     Id id = Id.ofKey(key);
     long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
     boolean hasTurn = request.turn().isPresent();
+    request
+        .turn()
+        .ifPresent(
+            turn -> replica.node.lastTicket = Math.max(replica.node.lastTicket, turn.ticket()));
     ReadQueue.Read read = unlessRestoring(reply -> reader.observe(id, key, until, hasTurn, reply));
     Runnable start =
         hasTurn

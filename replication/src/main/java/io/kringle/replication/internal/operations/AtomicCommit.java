@@ -113,8 +113,8 @@ final class AtomicCommit {
   private Result<Boolean> onPrepared(String key, WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.TooLarge record) {
       String reason =
-          "the current and the new value of %s have %d bytes together, and a transaction can hold"
-              + " at most %d; write this key outside a transaction";
+          "the current and the new value of %s, with the keys that the transaction writes, have %d"
+              + " bytes together; the maximum is %d, so write this key outside a transaction";
       return Result.failed(
           Failure.Kind.TOO_LARGE,
           reason.formatted(

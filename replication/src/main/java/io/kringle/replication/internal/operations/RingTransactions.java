@@ -3,6 +3,7 @@ package io.kringle.replication.internal.operations;
 import io.kringle.WriteCondition;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Versioned;
@@ -48,8 +49,17 @@ public final class RingTransactions implements Transactions {
         new TransactionMessage.Observe(key, turn),
         timeout,
         TransactionMessage.Observed.class,
-        reply -> new Observation(key, reply.record().versioned(), reply.index()),
+        reply -> {
+          client.node.lastTicket = Math.max(client.node.lastTicket, reply.lastTicket());
+          return new Observation(key, reply.record().versioned(), reply.index());
+        },
         done);
+  }
+
+  @Override
+  public long nextTicket() {
+    client.node.lastTicket = Math.min(Ranges.MAX_NUMBER, client.node.lastTicket + 1);
+    return client.node.lastTicket;
   }
 
   @Override
