@@ -309,7 +309,7 @@ public interface KringleStore {
    * operations on single keys are strictly serializable together.
    *
    * <pre>{@code
-   * store.transact(tx -> {
+   * node.store().transact(tx -> {
    *   if (!tx.get("emails/ann@example.com").isPresent()) {
    *     tx.put("emails/ann@example.com", "ann");
    *     tx.put("users/ann", "ann@example.com");
@@ -363,10 +363,10 @@ public interface KringleStore {
    *
    * <pre>{@code
    * CommitResult result =
-   *     store
+   *     node.store()
    *         .commit(
    *             Map.of("orders/7", WriteCondition.version(3)),
-   *             List.of(StoreWrite.delete("orders/7"), StoreWrite.put("archive/7", order)),
+   *             List.of(StoreWrite.delete("orders/7"), StoreWrite.put("shipped/7", new byte[0])),
    *             List.of())
    *         .await();
    * }</pre>
