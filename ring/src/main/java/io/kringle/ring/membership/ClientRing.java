@@ -151,7 +151,7 @@ public final class ClientRing implements Membership {
     long now = world.now();
     if (contact.isEmpty()) {
       disturbedAt = now;
-      search.start();
+      search.poll();
     }
     if (now - disturbedAt < SETTLING.toNanos() || now - polledAt >= CALM_POLL_INTERVAL.toNanos()) {
       polledAt = now;

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /**
  * Looks for the ring of a client that has no contact, at its seeds and remembered peers. It also
  * collects the evidence that another ring has taken the place of the client's own.
+ *
+ * <p>Invariant: timers alone set the rate of requests. A request that answered each refusal would
+ * bounce between the client and a joining member at the speed of the network.
  */
 final class ClientSearch {
   /** Shuffled, so that many clients spread over the seeds. */
@@ -58,15 +61,28 @@ final class ClientSearch {
         .toList();
   }
 
-  /** Starts the search, unless it is running. */
+  /** Starts the search. If it is running, sends nothing, so any failure may call this. */
   void start() {
     if (running.isEmpty() && !(contactPoints().isEmpty() && seeds.names().isEmpty())) {
       running =
           Optional.of(
               new JoinSearch(world, new LeavesRequest(0), STRATEGY, seeds, this::contactPoints));
       running.get().start();
+      askSeed();
     }
-    // The remembered addresses may all drop packets, and must not keep the seeds waiting.
+  }
+
+  /** Starts the search, or asks a seed out of turn. Only a timer may call this. */
+  void poll() {
+    if (isRunning()) {
+      askSeed();
+    } else {
+      start();
+    }
+  }
+
+  /** The remembered addresses may all drop packets, and must not keep the seeds waiting. */
+  private void askSeed() {
     List<Endpoint> all = seeds.addresses();
     if (!all.isEmpty() && contactPoints().size() > all.size() + STRATEGY.concurrency()) {
       world.contact(all.get(world.random().nextInt(all.size())), new LeavesRequest(0));

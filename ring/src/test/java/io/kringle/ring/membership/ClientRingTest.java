@@ -248,6 +248,24 @@ final class ClientRingTest extends OneNode {
   }
 
   @Test
+  void aSeedThatRefusesIsAskedAgainAtThePollAndNotAtEachRefusal() {
+    RememberedPeers many = new RememberedPeers();
+    IntStream.range(0, 100).forEach(i -> many.reached(Ids.peer(Ids.id(10_000 + i))));
+    ClientRing returning = new ClientRing(world, RingConfig.DEFAULT, self, many);
+    returning.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
+    assertThat(world.take(FAR, LeavesRequest.class)).isNotEmpty();
+
+    for (int i = 0; i < 200; i++) {
+      returning.received(FAR, new RingMessage.JoinRefused(false, "still joining"));
+    }
+    // One request may belong to the round through all contact points.
+    assertThat(world.take(FAR, LeavesRequest.class)).hasSizeLessThanOrEqualTo(1);
+
+    world.pass(POLL);
+    assertThat(world.take(FAR, LeavesRequest.class)).isNotEmpty();
+  }
+
+  @Test
   void onlyItsOwnMessageRevivesADeadMember() {
     joined();
     farDies();
