@@ -174,7 +174,8 @@ public interface KringleBuilder {
    * Sets the access token of a {@link #client}, which determines its permissions. Any number of
    * processes may share one token. It needs the {@link #ringCertificate}, and is sent only to
    * members that this certificate verifies. If the token is revoked or expires, the client ends
-   * within seconds: calls fail with {@code CLOSED}, and {@link Kringle#ended} gives the reason.
+   * within seconds: calls in progress fail with {@code OUTCOME_UNKNOWN}, later ones with {@code
+   * CLOSED}, and both give the reason, as does {@link Kringle#ended}.
    */
   default KringleBuilder token(String token) {
     return set("token", token);

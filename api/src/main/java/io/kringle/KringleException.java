@@ -23,7 +23,7 @@ public class KringleException extends RuntimeException implements Cloneable {
     TIMEOUT,
     /** The operation did not take effect and never will. A retry may succeed. */
     UNAVAILABLE,
-    /** The write may have taken effect, or may still do so. A later read shows the outcome. */
+    /** The operation may have taken effect, or may still do so. A later read shows the outcome. */
     OUTCOME_UNKNOWN,
     /** The remote node or the application's handler rejected the request, or threw an exception. */
     REFUSED,
@@ -46,7 +46,10 @@ public class KringleException extends RuntimeException implements Cloneable {
     NO_ACCEPTOR,
     /** A queue is full. The operation did not take effect; retry with back-off. */
     OVERLOADED,
-    /** The node is closed or is closing. */
+    /**
+     * The node is closed or is closing, and the operation had no effect. An operation that may have
+     * had one when its node closed fails with {@link #OUTCOME_UNKNOWN}.
+     */
     CLOSED,
     /** A service reported an expected error. The exception is a {@link ServiceException}. */
     SERVICE_ERROR,

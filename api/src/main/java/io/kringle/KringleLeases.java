@@ -51,8 +51,8 @@ public interface KringleLeases {
    *
    * @param wait zero or positive; see {@link #FOREVER}
    * @return the lease; fails with {@code TIMEOUT} if it was not granted within {@code wait}, with
-   *     {@code CLOSED} if the node stops, and with {@code OUTCOME_UNKNOWN} if the node restarts
-   *     after an internal failure
+   *     {@code CLOSED} if the node stops in order, and with {@code OUTCOME_UNKNOWN} if it restarts
+   *     or ends abruptly, in which case a lease that was granted meanwhile expires
    */
   KringleFuture<Lease> acquire(String name, Duration ttl, Duration wait);
 

@@ -25,7 +25,9 @@ import java.time.Duration;
  *   <li>{@code OVERLOADED}: the request could not have finished in time, or the owner or this node
  *       has too many requests in flight.
  *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node can take over.
- *   <li>{@code CLOSED}: this node is closed.
+ *   <li>{@code OUTCOME_UNKNOWN}: the owner failed, or this node closed, during the call. The
+ *       service may have handled the request.
+ *   <li>{@code CLOSED}: this node is closed or is closing. No handler has run.
  * </ul>
  *
  * <p>No handler starts after the timeout of a call has passed. Cancelling the future of a call

@@ -36,7 +36,8 @@ import java.util.function.Function;
  *   <li>{@code FENCED}: a {@linkplain #guardedBy(long) guarded} write came too late. Nothing was
  *       written.
  *   <li>{@code OVERLOADED}: too many operations are in flight.
- *   <li>{@code CLOSED}: the node is closed.
+ *   <li>{@code CLOSED}: the node is closed. Nothing was written. A call that is in progress when
+ *       the node closes fails with {@code OUTCOME_UNKNOWN}.
  * </ul>
  */
 public interface KringleStore {
@@ -325,8 +326,8 @@ public interface KringleStore {
    * <p>Fails with {@code INVALID} if the function uses no key or the caller is such a function,
    * with {@code RETRIES_EXHAUSTED} after the last conflict, and with {@code UNAVAILABLE} if it has
    * not begun to commit within ten times {@code kringle.store.timeout}. Nothing was written, unless
-   * the kind is {@code OUTCOME_UNKNOWN} or {@code CLOSED}; then everything or nothing was. In a
-   * {@linkplain #guardedBy(long) guarded} view, every write carries the token.
+   * the kind is {@code OUTCOME_UNKNOWN}; then everything or nothing was. In a {@linkplain
+   * #guardedBy(long) guarded} view, every write carries the token.
    *
    * @param function runs on a handler thread, even in the view of {@link #onLoop}. It may block,
    *     and should have no other effects, because it may be called several times

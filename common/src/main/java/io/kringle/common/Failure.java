@@ -30,7 +30,7 @@ public record Failure(Kind kind, String message) {
     NO_ACCEPTOR,
     /** A bounded queue is full; the caller should back off. */
     OVERLOADED,
-    /** The node is shutting down. */
+    /** The node is shutting down, and the request had no effect. */
     CLOSED,
     /** A service reported an expected error of the application. */
     SERVICE_ERROR,

@@ -468,15 +468,23 @@ class KringleTest {
   @Test
   void closeFailsPendingAndLaterCalls() {
     Kringle node = start(Kringle.builder().set("stop-timeout", "1s"));
-    node.services().service("never").handleAsync((request, context) -> new CompletableFuture<>());
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    node.services()
+        .service("never")
+        .handleAsync(
+            (request, context) -> {
+              started.complete(null);
+              return new CompletableFuture<>();
+            });
     CompletionStage<byte[]> asked =
         node.services()
             .service("never")
             .call("k", new byte[0], CallOptions.timeout(Duration.ofSeconds(60)));
+    join(started);
 
     node.close();
 
-    assertThat(failureOf(asked)).isEqualTo(KringleException.Kind.CLOSED);
+    assertThat(failureOf(asked)).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN);
     assertThat(failureOf(node.store().get("key"))).isEqualTo(KringleException.Kind.CLOSED);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.store.runtime;
 import io.kringle.DeletedPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.Names;
@@ -87,7 +88,8 @@ final class PrefixDeletion {
 
   private void fail(KringleException cause) {
     String message = "stopped after deleting " + deleted + " keys: " + cause.getMessage();
-    result.completeExceptionally(
-        deleted == 0 ? cause : new KringleException(cause.kind(), message, cause));
+    // CLOSED promises that the call had no effect.
+    Kind kind = cause.kind() == Kind.CLOSED ? Kind.OUTCOME_UNKNOWN : cause.kind();
+    result.completeExceptionally(deleted == 0 ? cause : new KringleException(kind, message, cause));
   }
 }

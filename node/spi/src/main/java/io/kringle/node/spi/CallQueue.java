@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and a whole batch enters the node in one step. During a restart they wait for the next instance.
  *
  * <p>Each call completes exactly once: with the node's result, or with a failure if the node fails
- * or is closed first. Calls beyond the limit fail immediately.
+ * or is closed first. That failure is {@code CLOSED} only if the call has not entered the node, and
+ * otherwise {@code OUTCOME_UNKNOWN}. Calls beyond the limit fail immediately.
  */
 public final class CallQueue {
   private static final int BATCH = 256;
@@ -334,10 +335,7 @@ public final class CallQueue {
    */
   public void disconnect() {
     node = null;
-    loop.execute(
-        () ->
-            failEntered(
-                KringleException.Kind.OUTCOME_UNKNOWN, "the node failed and is restarting"));
+    loop.execute(() -> failEntered("the node failed and is restarting"));
   }
 
   /** Makes further calls wait for the next stack, and lets the calls in progress finish. */
@@ -356,10 +354,7 @@ public final class CallQueue {
     closed = true;
     releaseDeferred();
     failArriving();
-    loop.execute(
-        () ->
-            failEntered(
-                KringleException.Kind.CLOSED, "the node was closed during the call" + closeReason));
+    loop.execute(() -> failEntered("the node was closed during the call" + closeReason));
   }
 
   private void failArriving() {
@@ -368,11 +363,11 @@ public final class CallQueue {
     }
   }
 
-  private void failEntered(KringleException.Kind kind, String message) {
+  private void failEntered(String message) {
     while (!entered.isEmpty()) {
       Call<?> call = entered.get(entered.size() - 1);
       call.leave();
-      call.fail(kind, message);
+      call.fail(KringleException.Kind.OUTCOME_UNKNOWN, message);
     }
   }
 

@@ -118,14 +118,15 @@ final class CallQueueTest {
   }
 
   @Test
-  void closingFailsRunningQueuedAndFutureCalls() {
+  void closingFailsWithClosedOnlyTheCallsThatHaveNotBegun() {
     KringleFuture<String> running = ask();
     runSteps();
     KringleFuture<String> queued = ask();
 
     calls.close();
 
-    List.of(running, queued, ask()).forEach(call -> assertFailed(call, Kind.CLOSED));
+    assertFailed(running, Kind.OUTCOME_UNKNOWN);
+    List.of(queued, ask()).forEach(call -> assertFailed(call, Kind.CLOSED));
     assertThat(calls.waiting()).isZero();
   }
 

@@ -187,7 +187,9 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
                 store
                     .map(PeerStore::written)
                     .orElse(CompletableFuture.completedFuture(null))
-                    .thenCompose(written -> calls.read(stack -> result))));
+                    .thenCompose(
+                        // The change has been made, even if the node has closed since.
+                        written -> calls.read(stack -> result).exceptionally(closed -> result))));
   }
 
   @Override
