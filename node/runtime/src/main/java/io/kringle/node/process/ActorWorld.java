@@ -2,8 +2,6 @@ package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
 import io.kringle.common.Timer;
-import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.Step;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Links;
@@ -13,19 +11,17 @@ import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Gives a production node its clock, network and timers, which fire as actor messages. */
 final class ActorWorld implements World {
   private static final int LOGGED_FRAMES = 8;
 
-  private final ActorRef<Step> self;
+  private final ActorRef<ActorCommand> self;
   private final EventExecutor loop;
   private final RandomGenerator random;
   private final TcpTransport transport;
@@ -35,7 +31,10 @@ final class ActorWorld implements World {
   private long now = System.nanoTime();
 
   ActorWorld(
-      ActorRef<Step> self, EventExecutor loop, RandomGenerator random, TcpTransport transport) {
+      ActorRef<ActorCommand> self,
+      EventExecutor loop,
+      RandomGenerator random,
+      TcpTransport transport) {
     this.self = self;
     this.loop = loop;
     this.random = random;
@@ -71,14 +70,14 @@ final class ActorWorld implements World {
 
   @Override
   public Timer after(Duration delay, Runnable task) {
-    Waiting waiting = new Waiting(task);
+    ActorCommand.Timeout timeout = new ActorCommand.Timeout(task);
     if (delay.isZero() || delay.isNegative()) {
-      self.tell(waiting);
+      self.tell(timeout);
     } else {
-      waiting.scheduled =
-          loop.schedule(() -> self.tell(waiting), delay.toNanos(), TimeUnit.NANOSECONDS);
+      timeout.scheduledAs(
+          loop.schedule(() -> self.tell(timeout), delay.toNanos(), TimeUnit.NANOSECONDS));
     }
-    return waiting;
+    return timeout;
   }
 
   @Override
@@ -98,7 +97,7 @@ final class ActorWorld implements World {
 
   @Override
   public Resolver resolver() {
-    return new SystemResolver(answer -> self.tell(new Waiting(answer)));
+    return new SystemResolver(answer -> self.tell(new ActorCommand.Task(answer)));
   }
 
   @Override
@@ -125,40 +124,5 @@ final class ActorWorld implements World {
   /** Flushes the pending events to the log. */
   void close() {
     events.flush();
-  }
-
-  /**
-   * A timer and its task. Used on the event loop only, so a task that is cancelled while it is in
-   * the mailbox does not run.
-   */
-  private static final class Waiting implements Timer, Step {
-    private @Nullable Runnable task;
-    private @Nullable ScheduledFuture<?> scheduled;
-
-    Waiting(Runnable task) {
-      this.task = task;
-    }
-
-    @Override
-    public void run(ProtocolStack stack) {
-      Runnable due = task;
-      task = null;
-      if (due != null) {
-        due.run();
-      }
-    }
-
-    @Override
-    public String description() {
-      return "a timer of the node";
-    }
-
-    @Override
-    public void cancel() {
-      task = null;
-      if (scheduled != null) {
-        scheduled.cancel(false);
-      }
-    }
   }
 }

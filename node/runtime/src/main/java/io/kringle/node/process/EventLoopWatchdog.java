@@ -126,16 +126,16 @@ final class EventLoopWatchdog {
   }
 
   /** Records the start of a step. Called on the event loop. */
-  void begin(Step step, long now) {
+  void begin(String description, long now) {
     if (loop == null) {
       loop = Thread.currentThread();
     }
-    holder.setRelease(step);
+    holder.setRelease(description);
     since.setRelease(now == IDLE ? 1 : now);
   }
 
   /** Records which part of the step is running, for the report. */
-  void at(Object part) {
+  void at(Step part) {
     holder.setRelease(part);
   }
 

@@ -19,14 +19,13 @@ import java.util.concurrent.CompletableFuture;
  * saves most of the mailbox's cost. Used on the event loop only.
  */
 final class InboundBatch implements Inbound {
-  private final CompletableFuture<ActorRef<Step>> node;
-  private final EventLoopWatchdog watch;
+  private final CompletableFuture<ActorRef<ActorCommand>> node;
+  private final ActorCommand announcement = new ActorCommand.Inbound(this::take);
   private List<Step> waiting = new ArrayList<>();
   private volatile Optional<Reachability.CutOff> cutOff = Optional.empty();
 
-  InboundBatch(CompletableFuture<ActorRef<Step>> node, EventLoopWatchdog watch) {
+  InboundBatch(CompletableFuture<ActorRef<ActorCommand>> node) {
     this.node = node;
-    this.watch = watch;
   }
 
   private record Received(Peer from, Grant grant, Message message) implements Step {
@@ -120,16 +119,13 @@ final class InboundBatch implements Inbound {
   private void add(Step step) {
     waiting.add(step);
     if (waiting.size() == 1) {
-      node.join().tell(this::enter);
+      node.join().tell(announcement);
     }
   }
 
-  private void enter(ProtocolStack stack) {
-    List<Step> entering = waiting;
+  private List<Step> take() {
+    List<Step> taken = waiting;
     waiting = new ArrayList<>();
-    for (Step step : entering) {
-      watch.at(step);
-      step.run(stack);
-    }
+    return taken;
   }
 }

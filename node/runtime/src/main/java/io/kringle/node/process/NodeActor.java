@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node's protocols in an actor, on the event loop of the node's sockets. Each message to the
- * actor is one step. If a step throws, an invariant is broken: the stack runs no further step, and
- * the actor ends.
+ * Runs a node's protocols in an actor, on the event loop of the node's sockets. Each {@link
+ * ActorCommand} is one step. If a step throws, an invariant is broken: the stack runs no further
+ * step, and the actor ends.
  */
 record NodeActor(
     ActorWorld world,
@@ -25,9 +25,6 @@ record NodeActor(
     Consumer<Throwable> broken) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeActor.class);
 
-  /** Stops the actor, after the messages that are already queued. */
-  static final Step END = stack -> {};
-
   /**
    * Creates the actor's behaviour.
    *
@@ -36,8 +33,8 @@ record NodeActor(
    * @param over tells after each step whether it was the last
    * @param broken receives the exception if a step throws; called once, on the event loop
    */
-  static Behavior<Step> create(
-      Function<ActorRef<Step>, ActorWorld> world,
+  static Behavior<ActorCommand> create(
+      Function<ActorRef<ActorCommand>, ActorWorld> world,
       Function<World, ProtocolStack> assemble,
       EventLoopWatchdog watch,
       BooleanSupplier over,
@@ -46,23 +43,17 @@ record NodeActor(
         context -> {
           ActorWorld itsWorld = world.apply(context.getSelf());
           NodeActor actor = new NodeActor(itsWorld, assemble.apply(itsWorld), watch, over, broken);
-          return Behaviors.receiveMessage(step -> step == END ? actor.onEnd() : actor.onStep(step));
+          return Behaviors.receiveMessage(actor::onCommand);
         });
-  }
-
-  private Behavior<Step> onEnd() {
-    world.close();
-    return Behaviors.stopped();
   }
 
   // Justification for catching everything: no invariant can be trusted after a throw, whatever was
   // thrown.
   @SuppressWarnings("IllegalCatch")
-  private Behavior<Step> onStep(Step step) {
-    watch.begin(step, world.beginStep());
+  private Behavior<ActorCommand> onCommand(ActorCommand command) {
+    watch.begin(command.description(), world.beginStep());
     try {
-      step.run(stack);
-      return over.getAsBoolean() ? onEnd() : Behaviors.same();
+      return dispatch(command);
     } catch (Throwable brokenInvariant) {
       LOG.error("internal error: the node's state can no longer be trusted", brokenInvariant);
       world.close();
@@ -71,5 +62,54 @@ record NodeActor(
     } finally {
       watch.end();
     }
+  }
+
+  /** Selects the handler. Akka's builders would allocate for each case that they try. */
+  private Behavior<ActorCommand> dispatch(ActorCommand command) {
+    if (command instanceof ActorCommand.Inbound inbound) {
+      return onInbound(inbound);
+    } else if (command instanceof ActorCommand.Timeout timeout) {
+      return onTimeout(timeout);
+    } else if (command instanceof ActorCommand.Call call) {
+      return onCall(call);
+    } else if (command instanceof ActorCommand.Task task) {
+      return onTask(task);
+    } else if (command == ActorCommand.Stop.INSTANCE) {
+      return onStop();
+    }
+    throw new IllegalStateException("the node's actor has no handler for " + command);
+  }
+
+  private Behavior<ActorCommand> onInbound(ActorCommand.Inbound inbound) {
+    for (Step event : inbound.events().get()) {
+      watch.at(event);
+      event.run(stack);
+    }
+    return next();
+  }
+
+  private Behavior<ActorCommand> onTimeout(ActorCommand.Timeout timeout) {
+    timeout.fire();
+    return next();
+  }
+
+  private Behavior<ActorCommand> onCall(ActorCommand.Call call) {
+    watch.at(call.step());
+    call.step().run(stack);
+    return next();
+  }
+
+  private Behavior<ActorCommand> onTask(ActorCommand.Task task) {
+    task.action().run();
+    return next();
+  }
+
+  private Behavior<ActorCommand> onStop() {
+    world.close();
+    return Behaviors.stopped();
+  }
+
+  private Behavior<ActorCommand> next() {
+    return over.getAsBoolean() ? onStop() : Behaviors.same();
   }
 }

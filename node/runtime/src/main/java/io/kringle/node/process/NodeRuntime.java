@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.kringle.node.spi.Step;
 import io.kringle.transport.tcp.SideConnections;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.channel.EventLoop;
@@ -79,7 +78,7 @@ final class NodeRuntime {
   }
 
   /** Starts a node's actor on the event loop. */
-  ActorRef<Step> spawn(Behavior<Step> node) {
+  ActorRef<ActorCommand> spawn(Behavior<ActorCommand> node) {
     return system.systemActorOf(
         node, "node-" + actors.incrementAndGet(), DispatcherSelector.fromConfig("kringle-loop"));
   }

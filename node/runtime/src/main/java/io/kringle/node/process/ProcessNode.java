@@ -76,7 +76,7 @@ final class ProcessNode implements NodeInstance {
   private final RingEntry entry;
   private final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
-  private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
+  private final CompletableFuture<ActorRef<ActorCommand>> node = new CompletableFuture<>();
   private final ArcStorage storage;
   private final InboundBatch inbound;
   private final TcpTransport transport;
@@ -132,10 +132,9 @@ final class ProcessNode implements NodeInstance {
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
     storage = new StorageOpener(config, codec, remembered).open(data, this::inStep);
     host = new HostMonitor(storage, security, runtime);
-    inbound = new InboundBatch(node, runtime.watch());
+    inbound = new InboundBatch(node);
     PeerTokens tokens =
-        new PeerTokens(
-            identity.id(), security::token, step -> node.join().tell(step), this::tokenRejected);
+        new PeerTokens(identity.id(), security::token, this::call, this::tokenRejected);
     security.identification().useTokens(tokens);
     transport =
         bind(
@@ -258,7 +257,11 @@ final class ProcessNode implements NodeInstance {
   }
 
   private void inStep(Runnable task) {
-    node.join().tell(ignored -> task.run());
+    node.join().tell(new ActorCommand.Task(task));
+  }
+
+  private void call(Step step) {
+    node.join().tell(new ActorCommand.Call(step));
   }
 
   private void savePeers() {
@@ -292,7 +295,7 @@ final class ProcessNode implements NodeInstance {
 
   @Override
   public Mailbox mailbox() {
-    return node.join()::tell;
+    return this::call;
   }
 
   @Override
@@ -306,8 +309,7 @@ final class ProcessNode implements NodeInstance {
                 answer.completeExceptionally(ApiFailures.cannotStart(end.reason()));
               }
             });
-    node.join()
-        .tell(target -> entry.enter(target, assignment::before, result -> entered(answer, result)));
+    call(target -> entry.enter(target, assignment::before, result -> entered(answer, result)));
     return answer.thenApplyAsync(this::remember, disk);
   }
 
@@ -415,7 +417,7 @@ final class ProcessNode implements NodeInstance {
   public void close() {
     periodicTasks.forEach(chore -> chore.cancel(false));
     inStep(this::savePeers);
-    node.join().tell(NodeActor.END);
+    node.join().tell(ActorCommand.Stop.INSTANCE);
     CompletableFuture.supplyAsync(transport::close, runtime.loop())
         .thenCompose(Function.identity())
         .completeOnTimeout(null, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)

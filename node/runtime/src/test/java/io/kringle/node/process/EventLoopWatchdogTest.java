@@ -60,13 +60,13 @@ final class EventLoopWatchdogTest {
   @Test
   void busyTimeIncludesWaitsWithinStepsAndWorkBetweenThemButNoIdleTime() {
     isStarved = true;
-    watch.begin(step("waits for a disk"), now);
+    watch.begin("waits for a disk", now);
     pass(Duration.ofSeconds(2));
     watch.end();
     pass(Duration.ofSeconds(10));
     assertThat(busySeconds()).isEqualTo(2);
 
-    watch.begin(step("computes"), now);
+    watch.begin("computes", now);
     pass(Duration.ofSeconds(1));
     watch.end();
     pass(Duration.ofSeconds(10));
@@ -77,7 +77,7 @@ final class EventLoopWatchdogTest {
   @Test
   void shortStepsCauseNoWarning() {
     for (int i = 0; i < 100; i++) {
-      watch.begin(step("short"), now);
+      watch.begin("short", now);
       pass(Duration.ofMillis(49));
       watch.end();
       pass(Duration.ofMillis(1));
@@ -88,7 +88,7 @@ final class EventLoopWatchdogTest {
 
   @Test
   void warningNamesTaskWhileItBlocksLoop() {
-    watch.begin(step("a message Append"), now);
+    watch.begin("a message Append", now);
     pass(Duration.ofMillis(600));
     assertThat(watch.warning())
         .contains(
@@ -99,7 +99,7 @@ final class EventLoopWatchdogTest {
 
   @Test
   void warningNamesHandlerThatBlockedStep() {
-    watch.begin(step("a message Hop"), now);
+    watch.begin("a message Hop", now);
     watch.handler("service 'slow'", () -> pass(Duration.ofMillis(75)));
     watch.end();
     assertThat(watch.warning().orElseThrow()).contains("75 ms by service 'slow' on the loop");
@@ -107,11 +107,11 @@ final class EventLoopWatchdogTest {
 
   @Test
   void warningReportsLongestBlockOfLastMinute() {
-    watch.begin(step("worst"), now);
+    watch.begin("worst", now);
     pass(Duration.ofSeconds(1));
     watch.end();
     pass(Duration.ofSeconds(30));
-    watch.begin(step("less"), now);
+    watch.begin("less", now);
     pass(Duration.ofMillis(100));
     watch.end();
     assertThat(watch.warning().orElseThrow()).contains("1000 ms by worst");
@@ -125,7 +125,7 @@ final class EventLoopWatchdogTest {
 
   @Test
   void processPauseIsNotBlamedOnRunningTask() {
-    watch.begin(step("unlucky"), now);
+    watch.begin("unlucky", now);
     pass(Duration.ofMillis(25));
     now += Duration.ofSeconds(5).toNanos();
     watch.tick();
@@ -136,7 +136,7 @@ final class EventLoopWatchdogTest {
   @Test
   void cpuStarvationIsNotBlamedOnRunningTask() {
     isStarved = true;
-    watch.begin(step("unlucky"), now);
+    watch.begin("unlucky", now);
     pass(Duration.ofMillis(600));
     watch.end();
     assertThat(watch.warning()).isEmpty();
@@ -151,7 +151,7 @@ final class EventLoopWatchdogTest {
     Thread loop =
         new Thread(
             () -> {
-              watch.begin(step("unlucky"), now);
+              watch.begin("unlucky", now);
               pass(Duration.ofSeconds(15));
             }) {
           @Override
@@ -169,7 +169,8 @@ final class EventLoopWatchdogTest {
   @Test
   void logsAtMostOneLinePerSecond() {
     for (int i = 0; i < 30; i++) {
-      watch.begin(step("a message of kind " + i), now);
+      watch.begin("a batch", now);
+      watch.at(step("a message of kind " + i));
       pass(Duration.ofMillis(100));
       watch.end();
     }
@@ -181,7 +182,7 @@ final class EventLoopWatchdogTest {
 
   @Test
   void ignoresHandlersRunningOnOtherThreads() throws InterruptedException {
-    watch.begin(step("the loop's own"), now);
+    watch.begin("the loop's own", now);
     Thread other = new Thread(() -> watch.handler("elsewhere", () -> pass(Duration.ofMillis(600))));
     other.start();
     other.join();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
-import io.kringle.node.spi.Step;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ final class NodeRuntimeTest {
     AtomicInteger steps = new AtomicInteger();
     CompletableFuture<Integer> firedAfter = new CompletableFuture<>();
     try {
-      ActorRef<Step> actor =
+      ActorRef<ActorCommand> actor =
           runtime.spawn(
               Behaviors.receive(
                   (context, step) -> {
@@ -36,7 +35,7 @@ final class NodeRuntimeTest {
                     }
                     return Behaviors.same();
                   }));
-      actor.tell(stack -> {});
+      actor.tell(new ActorCommand.Task(() -> {}));
 
       assertThat(firedAfter.join()).isLessThan(50);
     } finally {

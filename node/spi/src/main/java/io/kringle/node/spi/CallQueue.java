@@ -42,6 +42,7 @@ public final class CallQueue {
   private final OperationTimers times;
   private final AtomicInteger waiting = new AtomicInteger();
   private final Queue<Pending> arriving = new ConcurrentLinkedQueue<>();
+  private final Step entering = new Entering();
 
   /**
    * The instance for which a draining step is scheduled, or null. The step never runs if that
@@ -92,7 +93,7 @@ public final class CallQueue {
   /** Sends all further calls to the given instance of the node. */
   public void connect(Mailbox mailbox) {
     node = mailbox;
-    mailbox.tell(new Entering());
+    mailbox.tell(entering);
   }
 
   private final class Entering implements Step {
@@ -311,7 +312,7 @@ public final class CallQueue {
   private void expect() {
     Mailbox target = node;
     if (target != null && expected.get() != target && expected.getAndSet(target) != target) {
-      target.tell(new Entering());
+      target.tell(entering);
     }
   }
 
