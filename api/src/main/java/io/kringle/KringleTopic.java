@@ -53,4 +53,12 @@ public interface KringleTopic<M> {
    */
   KringleFuture<GroupMembership> join(
       String group, BiConsumer<M, TopicMessage> handler, GroupOptions options);
+
+  /**
+   * Deserializes a message that was received untyped, such as a dead letter or the argument of a
+   * {@link TopicHandler}.
+   *
+   * @throws KringleException of the kind {@code INVALID} if the payload does not match the type
+   */
+  M decode(TopicMessage message);
 }

@@ -4,29 +4,43 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.kringle.Kringle;
-import io.kringle.TopicMessage;
+import io.kringle.SubscribeOptions;
 import io.kringle.actors.KringleActors;
+import io.kringle.actors.TopicDelivery;
 
 /** A sample that subscribes an Akka actor of the application to a topic. */
 public final class NewsActor {
   private NewsActor() {}
 
-  /** Prints the first message and stops. */
-  private static Behavior<TopicMessage> reader() {
-    return Behaviors.receiveMessage(
-        message -> {
-          System.out.println("actor received: " + message.text());
-          return Behaviors.stopped();
+  /** A message of the topic. */
+  public record Headline(String text) {}
+
+  /** The actor's protocol. */
+  private record News(TopicDelivery<Headline> delivery) {}
+
+  /** Prints the first headline and stops, which closes the subscription. */
+  private static Behavior<News> reader(Kringle node) {
+    return Behaviors.setup(
+        context -> {
+          SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.Oldest());
+          KringleActors.of(node, context).subscribe("news", Headline.class, all, News::new);
+          return Behaviors.receiveMessage(NewsActor::onNews);
         });
   }
 
-  /** Starts a ring of one node and publishes a message to the actor. */
+  private static Behavior<News> onNews(News news) {
+    if (news.delivery() instanceof TopicDelivery.Message<Headline> message) {
+      System.out.println("actor received: " + message.value().text());
+      message.done().run();
+    }
+    return Behaviors.stopped();
+  }
+
+  /** Starts a ring of one node and publishes a headline to the actor. */
   public static void main(String... arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
-      // An actor system is also the reference to its root actor.
-      ActorSystem<TopicMessage> reader = ActorSystem.create(reader(), "news");
-      KringleActors.of(node, reader).subscribe("news", reader).await();
-      node.topics().publish("news", "fresh kringles").await();
+      ActorSystem<News> reader = ActorSystem.create(reader(node), "news");
+      node.topics().topic("news", Headline.class).publish(new Headline("fresh kringles")).await();
       reader.getWhenTerminated().toCompletableFuture().join();
     }
   }

@@ -2,147 +2,148 @@ package io.kringle.actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.StatusReply;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
-import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.KringleServices;
-import io.kringle.KringleTopics;
-import io.kringle.MissedMessages;
+import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.SubscribeOptions;
-import io.kringle.TopicHandler;
-import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Exposes topics and services to the actors of the application's Akka actor system. All methods are
- * thread-safe.
+ * Connects an Akka actor of the application to topics and services. The node's codec converts the
+ * messages, requests and responses. An <i>adapter</i> wraps each in a message of the actor's own
+ * protocol, and runs in the actor.
+ *
+ * <p>Subscriptions and services have the lifetime of the actor's children: they are closed when the
+ * actor stops, and when it restarts unless its supervisor keeps the children.
+ *
+ * @param <T> the type of the actor's messages
  */
-public final class KringleActors {
-  private final ActorSystem<?> system;
-  private final KringleTopics topics;
-  private final KringleServices services;
-  private final ActorRef<ServiceCall> proxy;
+public final class KringleActors<T> {
+  private final Kringle node;
+  private final ActorContext<T> context;
+  private final ActorScope scope;
 
-  private KringleActors(ActorSystem<?> system, KringleTopics topics, KringleServices services) {
-    this.system = system;
-    this.topics = topics;
-    this.services = services;
-    this.proxy =
-        system.systemActorOf(
-            Behaviors.receiveMessage(
-                call -> {
-                  serve(call);
-                  return Behaviors.same();
-                }),
-            "kringle-services-" + UUID.randomUUID(),
-            Props.empty());
+  private KringleActors(Kringle node, ActorContext<T> context, ActorScope scope) {
+    this.node = node;
+    this.context = context;
+    this.scope = scope;
   }
 
   /**
-   * Returns an adapter between a node and an actor system. The adapter has an actor that lives as
-   * long as the actor system, so create it once and reuse it.
+   * Connects an actor to a node. Call this once, in the actor's setup: it spawns a child. The other
+   * methods are thread-safe.
    */
-  public static KringleActors of(Kringle node, ActorSystem<?> system) {
-    return new KringleActors(system, node.topics(), node.services());
-  }
-
-  private void serve(ServiceCall call) {
-    CompletableFuture.completedStage(call.timeout())
-        .thenApply(CallOptions::timeout)
-        .thenCompose(
-            options -> services.service(call.service()).call(call.key(), call.request(), options))
-        .whenComplete(
-            (reply, failure) ->
-                call.replyTo()
-                    .tell(
-                        failure == null
-                            ? StatusReply.success(reply)
-                            : StatusReply.error(
-                                failure instanceof CompletionException
-                                    ? failure.getCause()
-                                    : failure)));
+  public static <T> KringleActors<T> of(Kringle node, ActorContext<T> context) {
+    return new KringleActors<>(node, context, ActorScope.of(context));
   }
 
   /**
-   * Returns an actor that sends each {@link ServiceCall} to the ring and replies with the response.
-   */
-  public ActorRef<ServiceCall> services() {
-    return proxy;
-  }
-
-  /**
-   * Subscribes an actor to a topic. Messages are delivered without backpressure, so the actor's
-   * mailbox can grow without bound. Close the subscription when the actor terminates.
-   */
-  public KringleFuture<TopicSubscription> subscribe(
-      String topic, ActorRef<TopicMessage> subscriber) {
-    return topics.onLoop().subscribe(topic, subscriber::tell);
-  }
-
-  /**
-   * Subscribes an actor that acknowledges each message through {@link TopicDelivery.Message#done}.
-   * The options limit the number of messages in its mailbox. Close the subscription when the actor
-   * terminates.
-   */
-  public KringleFuture<TopicSubscription> subscribe(
-      String topic, ActorRef<TopicDelivery> subscriber, SubscribeOptions options) {
-    return topics.onLoop().subscribe(topic, new ActorHandler(subscriber), options);
-  }
-
-  /** Forwards the messages of a topic to an actor. */
-  private record ActorHandler(ActorRef<TopicDelivery> actor) implements TopicHandler {
-    @Override
-    public void received(TopicMessage message) {
-      accept(message);
-    }
-
-    @Override
-    public CompletionStage<?> accept(TopicMessage message) {
-      CompletableFuture<Void> done = new CompletableFuture<>();
-      actor.tell(new TopicDelivery.Message(message, () -> done.complete(null)));
-      return done;
-    }
-
-    @Override
-    public void missed(MissedMessages messages) {
-      actor.tell(new TopicDelivery.Missed(messages));
-    }
-
-    @Override
-    public void ended(KringleException reason) {
-      actor.tell(new TopicDelivery.Ended(reason));
-    }
-  }
-
-  /**
-   * Registers an actor as the handler of a service on this node.
+   * Subscribes the actor to a topic. The actor acknowledges each message through {@link
+   * TopicDelivery.Message#done}, so the buffer of the options bounds its mailbox. A message that
+   * cannot be deserialized is logged and skipped.
    *
-   * @param timeout the maximum time to wait for the actor's response; the call then fails with
-   *     {@code REFUSED}
+   * @return a stage that completes when the subscription is confirmed
+   */
+  public <M> KringleFuture<TopicSubscription> subscribe(
+      String topic,
+      Class<M> type,
+      SubscribeOptions options,
+      Function<TopicDelivery<M>, T> adapter) {
+    ActorSubscription<M> subscription =
+        new ActorSubscription<>(
+            node.topics().topic(topic, type), event -> tell(() -> adapter.apply(event)), scope);
+    return node.topics().subscribe(topic, subscription, options).thenApply(subscription::confirm);
+  }
+
+  /**
+   * Registers the actor as the handler of a service on this node. A request counts against the
+   * node's limits for unanswered requests while it is in the mailbox, so callers get {@code
+   * OVERLOADED} before the mailbox grows further. If the service is closed because the actor stops
+   * or restarts, the unanswered calls fail with {@code REFUSED}, and may still take effect.
+   *
+   * @param timeout the time in which the actor must respond, counted from when it takes the request
+   *     from its mailbox; the call then fails with {@code REFUSED}
+   * @param adapter receives a request, and the recipient of the response or error. An error counts
+   *     like an exception of a handler
    * @return a registration that removes the service when closed
    * @throws IllegalArgumentException if this node already has a service with this name
    */
-  public Registration register(String service, ActorRef<ServedRequest> handler, Duration timeout) {
-    return services
-        .onLoop()
-        .service(service)
-        .handleAsync(
-            (request, context) ->
-                AskPattern.askWithStatus(
-                    handler,
-                    (ActorRef<StatusReply<byte[]>> replyTo) -> new ServedRequest(request, replyTo),
-                    timeout,
-                    system.scheduler()));
+  public <Q, A> Registration register(
+      KringleService<Q, A> service,
+      Duration timeout,
+      BiFunction<Q, ActorRef<StatusReply<A>>, T> adapter) {
+    Registration registration =
+        service.handleAsync(
+            (request, call) -> {
+              CompletableFuture<A> response = new CompletableFuture<>();
+              Registration unanswered =
+                  () ->
+                      response.completeExceptionally(
+                          new IllegalStateException("the actor has stopped"));
+              if (scope.add(unanswered)) {
+                tell(() -> adapter.apply(request, replyTo(response, timeout)));
+              }
+              return response.whenComplete((value, failure) -> scope.remove(unanswered));
+            });
+    scope.add(registration);
+    return () -> {
+      scope.remove(registration);
+      registration.close();
+    };
+  }
+
+  /**
+   * Sends a request to the node that owns a key.
+   *
+   * @param adapter receives the response, or the {@link io.kringle.KringleException} of the call
+   */
+  public <Q, A> void call(
+      KringleService<Q, A> service,
+      String key,
+      Q request,
+      CallOptions options,
+      Function<StatusReply<A>, T> adapter) {
+    context.pipeToSelf(
+        service.call(key, request, options),
+        (response, failure) ->
+            adapter.apply(
+                failure == null
+                    ? StatusReply.success(response)
+                    : StatusReply.error(
+                        failure instanceof CompletionException ? failure.getCause() : failure)));
+  }
+
+  /** Enqueues a message that is created in the actor, when its turn comes. Keeps the order. */
+  private void tell(Supplier<T> message) {
+    context.pipeToSelf(CompletableFuture.completedFuture(message), (next, never) -> next.get());
+  }
+
+  /**
+   * Returns a temporary actor that completes a response. Only {@code ask} creates such an actor
+   * cheaply, so this asks a recipient that ignores the question.
+   */
+  private <A> ActorRef<StatusReply<A>> replyTo(CompletableFuture<A> response, Duration timeout) {
+    ActorSystem<Void> system = context.getSystem();
+    CompletableFuture<ActorRef<StatusReply<A>>> recipient = new CompletableFuture<>();
+    var unused =
+        AskPattern.<Boolean, A>askWithStatus(
+                system.ignoreRef(), recipient::complete, timeout, system.scheduler())
+            .handle(
+                (value, failure) ->
+                    failure == null
+                        ? response.complete(value)
+                        : response.completeExceptionally(failure));
+    return recipient.join();
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.pubsub.runtime;
 
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.PublishResult;
@@ -10,6 +11,7 @@ import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
 import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -50,6 +52,23 @@ final class LiveTopic<M> implements KringleTopic<M> {
   public KringleFuture<GroupMembership> join(
       String group, BiConsumer<M, TopicMessage> handler, GroupOptions options) {
     return topics.join(name, group, reading(handler), options);
+  }
+
+  @Override
+  public M decode(TopicMessage message) {
+    try {
+      return messages.read(message.payload());
+    } catch (MalformedEntityException mismatch) {
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "message "
+              + message.sequence()
+              + " of topic '"
+              + name
+              + "' is invalid: "
+              + mismatch.getMessage(),
+          mismatch);
+    }
   }
 
   private TopicHandler reading(BiConsumer<M, TopicMessage> handler) {
