@@ -2,8 +2,11 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.Transaction;
+import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A partial update of a key-value record, such as an increment or a new expiry, carried by a {@link
@@ -11,6 +14,8 @@ import java.util.List;
  * waiting for earlier writes to the same key.
  */
 public sealed interface Edit {
+  /** The maximum time until an alarm. */
+  Duration MAX_ALARM = Duration.ofMillis(Ranges.MAX_MILLIS);
 
   /**
    * Adds to the value, a 64-bit integer in decimal ASCII, and keeps expiry and content type. A key
@@ -29,6 +34,24 @@ public sealed interface Edit {
 
   /** Only removes the fence. The outcome is a conflict, with the version. */
   record RemoveFence() implements Edit {}
+
+  /**
+   * Applies the write's value, and replaces the record's attachment: data of a feature that changes
+   * atomically with the value, but that readers of the store do not see. Other writes keep it. Only
+   * members may make this edit. Like the commits of transactions, a backup has exactly the edits
+   * that precede one moment.
+   *
+   * @param data empty to remove the attachment
+   * @param alarm the time after which the leader calls the {@link Records.AlarmListener}, until the
+   *     attachment is replaced. A record with an alarm is never collected
+   */
+  record Attach(Bytes data, Optional<Duration> alarm) implements Edit {
+    public Attach {
+      if (alarm.isPresent() && (alarm.get().isNegative() || alarm.get().compareTo(MAX_ALARM) > 0)) {
+        throw new IllegalArgumentException("an alarm is out of range: " + alarm.get());
+      }
+    }
+  }
 
   /**
    * Stages the write as an intent, which blocks the record until a {@link Settle} removes it. The

@@ -2,6 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import java.time.Duration;
 import java.util.List;
@@ -109,6 +110,16 @@ public interface Records {
    */
   Result<Watch> watch(WatchTarget what, WatchListener listener);
 
+  /**
+   * Reads a record with its {@linkplain Edit.Attach attachment}, linearizably. Only for members.
+   *
+   * @param done the requested parts, while the others are empty; or a failure, as for {@link #read}
+   */
+  void readAttached(String key, Parts parts, Duration timeout, Consumer<Result<Attached>> done);
+
+  /** Sets the only receiver of the alarms of the records that this node leads. */
+  void onAlarm(AlarmListener listener);
+
   /** Returns the operations that span several records. */
   Transactions transactions();
 
@@ -117,4 +128,30 @@ public interface Records {
 
   /** Returns the status of each local replica. */
   List<ArcStatus> arcs();
+
+  /** The parts of a record that {@link #readAttached} returns. Each includes the previous one. */
+  enum Parts {
+    VERSION,
+    ATTACHMENT,
+    VALUE
+  }
+
+  /**
+   * A record and its attachment.
+   *
+   * @param age the time since the attachment was written, by the arc's clock, which may lose time
+   */
+  record Attached(Versioned record, Bytes data, Duration age) {}
+
+  /** Receives the alarms of attachments. */
+  @FunctionalInterface
+  interface AlarmListener {
+    /**
+     * Handles an alarm, which may be early after a merge of arcs. It repeats with back-off until
+     * the attachment is replaced.
+     *
+     * @param done must run once, within seconds; a leader has few calls open at a time
+     */
+    void onAlarm(String key, Runnable done);
+  }
 }

@@ -124,8 +124,11 @@ public record Write(
     if (is(Edit.Settle.class) || outcome instanceof WriteOutcome.Settled) {
       return is(Edit.Settle.class) && outcome instanceof WriteOutcome.Settled;
     }
-    if (outcome instanceof WriteOutcome.Contended || outcome instanceof WriteOutcome.TooLarge) {
+    if (outcome instanceof WriteOutcome.Contended) {
       return is(Edit.Prepare.class);
+    }
+    if (outcome instanceof WriteOutcome.TooLarge) {
+      return value.isPresent() || is(Edit.Prepare.class);
     }
     return outcome instanceof WriteOutcome.Conflict
         || (!isFenceOnly()

@@ -32,7 +32,11 @@ public sealed interface WriteOutcome {
   /** A prepare had no effect, because another transaction has an intent or a turn at the key. */
   record Contended() implements WriteOutcome {}
 
-  /** A prepare had no effect, because the record would have {@code bytes} with the intent. */
+  /**
+   * A write had no effect, because the record would have {@code bytes} with its intent or its
+   * attachment. Except for a prepare, {@link Records} reports this as the failure {@code
+   * TOO_LARGE}.
+   */
   record TooLarge(int bytes) implements WriteOutcome {}
 
   /** The outcome of {@link Edit.Settle}: whether the record had the intent, and it is committed. */

@@ -40,7 +40,18 @@ final class BackupVerifierTest {
     return new Row(
         KEYS.get(rank),
         new StoredState(
-            0, 0, version, value, 0, 0, List.of(), 0, Optional.empty(), 0, Optional.empty()));
+            0,
+            0,
+            version,
+            value,
+            0,
+            0,
+            List.of(),
+            0,
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static Row record(int rank) {

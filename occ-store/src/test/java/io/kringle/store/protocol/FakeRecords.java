@@ -284,6 +284,17 @@ final class FakeRecords implements Records {
   }
 
   @Override
+  public void readAttached(
+      String key, Parts parts, Duration timeout, Consumer<Result<Attached>> done) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void onAlarm(AlarmListener listener) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public List<ArcStatus> arcs() {
     return List.of();
   }

@@ -3,6 +3,7 @@ package io.kringle.replication.internal;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
@@ -77,6 +78,8 @@ public final class ReplicationContext {
 
   /** The highest ticket of a transaction that this node has issued or heard of. */
   public long lastTicket;
+
+  public Records.AlarmListener alarmListener = (key, done) -> done.run();
 
   private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);

@@ -50,7 +50,7 @@ public sealed interface BackupMessage extends ClientMessage {
 
     /**
      * Returns what exists this many milliseconds after the snapshot. Of a record that is deleted or
-     * has expired by then, only a fence remains.
+     * has expired by then, only a fence or an alarm remains.
      */
     public Content after(long millis) {
       long now = time + millis;
@@ -59,7 +59,7 @@ public sealed interface BackupMessage extends ClientMessage {
       for (Row row : rows) {
         if (row.value() instanceof StoredState stored) {
           StoredState state = stored.asOf(now, 0);
-          if (state.isIndexed() || state.fence() > 0) {
+          if (state.isIndexed() || state.isPinned()) {
             existing.add(new Row(row.key(), state));
           } else {
             highest = Math.max(highest, state.version());

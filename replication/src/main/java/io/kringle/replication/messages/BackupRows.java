@@ -106,7 +106,10 @@ public final class BackupRows {
     String key = row.key();
     if (row.value() instanceof StoredState state) {
       return Names.isName(key)
-          && fits(FieldRanges.bytes(key) + state.value().map(Bytes::size).orElse(0))
+          && fits(
+              FieldRanges.bytes(key)
+                  + state.value().map(Bytes::size).orElse(0)
+                  + state.attachedBytes())
           && state.done().isEmpty()
           && state.intent().isEmpty()
           && state.version() >= 0

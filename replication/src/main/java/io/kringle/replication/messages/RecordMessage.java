@@ -9,8 +9,10 @@ import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -43,6 +45,38 @@ public sealed interface RecordMessage extends ClientMessage {
     @Override
     public int bytes() {
       return MAX_UTF_8 * key.length();
+    }
+  }
+
+  /** Requests a linearizable read of one key with its attachment. */
+  record ReadAttached(String key, Records.Parts parts) implements RecordMessage, SentOnce {
+    public ReadAttached {
+      FieldRanges.require(FieldRanges.validateKey(key));
+    }
+  }
+
+  /** The reply to {@link ReadAttached}. */
+  record AttachedReply(ReadReply record, Bytes data, long ageMillis)
+      implements RecordMessage, Reply {
+    public AttachedReply {
+      Ranges.millis("an age", ageMillis);
+    }
+
+    /** Returns the requested parts of a state, at the arc's time {@code now}. */
+    public static AttachedReply of(StoredState state, Records.Parts parts, long now) {
+      Optional<Attachment> attachment =
+          parts == Records.Parts.VERSION ? Optional.empty() : state.attachment();
+      return new AttachedReply(
+          ReadReply.of(
+              parts == Records.Parts.VALUE
+                  ? state.versioned(now)
+                  : new Versioned(state.version(), Optional.empty())),
+          attachment.map(Attachment::data).orElse(Bytes.EMPTY),
+          attachment.map(present -> present.age(now)).orElse(0L));
+    }
+
+    public Records.Attached attached() {
+      return new Records.Attached(record.versioned(), data, Duration.ofMillis(ageMillis));
     }
   }
 
@@ -131,7 +165,7 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public int bytes() {
-      return write.is(Edit.Prepare.class)
+      return write.is(Edit.Prepare.class) || write.is(Edit.Attach.class)
           ? ENVELOPE_BYTES + FieldRanges.bytes(write)
           : ENVELOPE_BYTES + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
     }

@@ -69,6 +69,9 @@ final class RecordPermissions {
         Requirement.rule(
                 "for keys outside " + Names.INTERNAL, sender -> !request.write().isInternal())
             .and(Requirement.key(request.key(), WRITE));
+    if (request.write().is(Edit.Attach.class)) {
+      return Requirement.rule("for writes without an attachment", sender -> false);
+    }
     if (request.write().is(Edit.Prepare.class)) {
       // A leader that recovers the transaction writes to these keys on the client's behalf.
       write =

@@ -17,6 +17,7 @@ import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.DiskState;
@@ -224,6 +225,10 @@ public final class ReplicationWireNumbers {
         .addCarried(523, CutMessage.Renewed.class)
         .add(524, CutMessage.Section.class)
         .addCarried(525, CutMessage.Cursor.class)
+        .add(526, Edit.Attach.class)
+        .add(527, Attachment.class)
+        .addCarried(528, RecordMessage.ReadAttached.class)
+        .addCarried(529, RecordMessage.AttachedReply.class)
         .addCarried(530, Cell.class)
         .addCarried(531, Hint.class)
         .addCarried(532, HintMessage.Subscribe.class)

@@ -43,6 +43,7 @@ final class BackupRowsTest {
             0,
             Optional.empty(),
             fence,
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -175,7 +175,8 @@ public final class ForgetfulMerge implements WorldFilter {
               state.forgotten(),
               state.contentType(),
               fence,
-              state.intent());
+              state.intent(),
+              state.attachment());
       batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }

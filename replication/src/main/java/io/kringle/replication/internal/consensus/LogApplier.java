@@ -3,7 +3,6 @@ package io.kringle.replication.internal.consensus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Edit;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.hints.Hints;
 import io.kringle.replication.internal.machine.LedgerMachine;
@@ -177,7 +176,7 @@ public final class LogApplier {
       reply.ifPresent(outcomes);
       isIntact = reply.isPresent();
       compaction.applied(
-          put.write().is(Edit.Prepare.class)
+          put.write().edit().isPresent()
               ? FieldRanges.bytes(put.write())
               : put.write().value().map(Bytes::size).orElse(0));
     } else if (entry instanceof Entry.AddItems items) {

@@ -45,6 +45,24 @@ final class RecordReader {
     read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, false, done);
   }
 
+  void readAttached(Id id, RecordMessage.ReadAttached request, Consumer<ClientMessage.Reply> done) {
+    read(
+        id,
+        request.key(),
+        reply -> {
+          if (reply instanceof RecordMessage.ReadReply) {
+            // In the step of that reply, so the state is the same, and in the cache.
+            find(id, request.key(), done)
+                .map(
+                    state ->
+                        RecordMessage.AttachedReply.of(state, request.parts(), replica.clock.now()))
+                .ifPresent(done);
+          } else {
+            done.accept(reply);
+          }
+        });
+  }
+
   /**
    * Reads a record for a transaction. With a turn, it sees all writes that were admitted before.
    */

@@ -48,6 +48,7 @@ public final class RecordService {
   private final RecordWriter writer;
   private final RecordReader reader;
   private final ExpiryQueue expiry;
+  private final AlarmQueue alarms;
   private final RecordSweeper sweep;
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
@@ -70,7 +71,8 @@ public final class RecordService {
     this.writer = new RecordWriter(replica, proposals, this::admit, held, turns, pause);
     this.reader = new RecordReader(replica, leadership, reads, held);
     this.expiry = new ExpiryQueue(replica, leadership);
-    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collections);
+    this.alarms = new AlarmQueue(replica, leadership);
+    this.sweep = new RecordSweeper(replica, leadership, expiry, alarms, ledgerService, collections);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
@@ -96,6 +98,7 @@ public final class RecordService {
   private boolean hasDeadline() {
     return sweep.isInFirstPass()
         || expiry.hasDeadline()
+        || alarms.hasDeadline()
         || ledgerService.hasDeadline()
         || !collections.suspensions().isEmpty()
         || replica.node.collectionHandlers.hasDeadline(replica.range());
@@ -202,6 +205,7 @@ public final class RecordService {
     pause.expire();
     for (RecordMachine.Touched touched : effects.touched()) {
       expiry.update(touched.key(), touched.state());
+      alarms.update(touched.key(), touched.state());
     }
     // Before the replies, which may let a local transaction prepare the key again.
     for (RecordMachine.Touched touched : effects.touched()) {
@@ -241,6 +245,13 @@ public final class RecordService {
     ReadQueue.Read checked =
         read.key().startsWith(Names.INTERNAL) ? request : unlessRestoring(request);
     inOrder(id, read.bytes(), Reads.record(id, read.key()), () -> confirm(checked, done), done);
+  }
+
+  public void readAttached(RecordMessage.ReadAttached read, Consumer<ClientMessage.Reply> done) {
+    Id id = Id.ofKey(read.key());
+    ReadQueue.Read request = unlessRestoring(reply -> reader.readAttached(id, read, reply));
+    inOrder(
+        id, read.key().length(), Reads.record(id, read.key()), () -> confirm(request, done), done);
   }
 
   public void observe(TransactionMessage.Observe request, Consumer<ClientMessage.Reply> done) {
@@ -430,6 +441,7 @@ public final class RecordService {
     collections.end();
     reads.end();
     expiry.end();
+    alarms.end();
     sweep.end();
     auditor.end();
     checkpointer.end();

@@ -26,12 +26,12 @@ import java.util.Set;
 
 /**
  * Scans all key-value records at the leader for cleanup work, in chunks, after its election and
- * then periodically. It finds intents, records with a time to live, and tombstones that are old
- * enough to collect.
+ * then periodically. It finds intents, records with a time to live or an alarm, and tombstones that
+ * are old enough to collect.
  *
  * <p>A log entry removes a tombstone, so that no replica can resurrect the record: each member
  * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an
- * entry for its key is pending, and while it has a fence or an intent.
+ * entry for its key is pending, and while it has a fence, an alarm or an intent.
  */
 final class RecordSweeper {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -53,6 +53,7 @@ final class RecordSweeper {
   private final ReplicationContext node;
   private final Leadership leadership;
   private final ExpiryQueue expiry;
+  private final AlarmQueue alarms;
   private final LedgerService ledgerService;
   private final CollectionService collectionService;
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
@@ -67,12 +68,14 @@ final class RecordSweeper {
       Replica replica,
       Leadership leadership,
       ExpiryQueue expiry,
+      AlarmQueue alarms,
       LedgerService ledgerService,
       CollectionService collectionService) {
     this.replica = replica;
     this.node = replica.node;
     this.leadership = leadership;
     this.expiry = expiry;
+    this.alarms = alarms;
     this.prefetch = new Prefetch(node.storage);
     this.ledgerService = ledgerService;
     this.collectionService = collectionService;
@@ -101,14 +104,17 @@ final class RecordSweeper {
     return isInFirstPass;
   }
 
-  /** Starts the next round early if space is low. Called twice a second. */
+  /**
+   * Starts the next round early if space is low, or dropped alarms are nearly due. Called twice a
+   * second.
+   */
   void expedite() {
     if (!leadership.members.allHaveSpace()) {
       node.noteLowSpace();
     }
     if (idleSince.isPresent()
         && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
-        && isSpaceLow()) {
+        && (isSpaceLow() || alarms.needsSweep())) {
       timer.cancel();
       step();
     }
@@ -119,6 +125,9 @@ final class RecordSweeper {
   }
 
   private void step() {
+    if (idleSince.isPresent()) {
+      alarms.sweepBegins();
+    }
     idleSince = OptionalLong.empty();
     if (!leadership.mayPropose() || replica.watermark().isRestoring()) {
       // Retry soon: expiring records and collections with pending work depend on the sweep.
@@ -177,6 +186,7 @@ final class RecordSweeper {
       }
       if (stored.get() instanceof StoredState state) {
         expiry.update(item.key(), state);
+        alarms.update(item.key(), state);
         node.intents.note(item.key(), state);
         if (isOld(state, maxAge)) {
           gone.add(new Entry.Tombstone(item.key(), state.version(), state.index()));
@@ -203,7 +213,7 @@ final class RecordSweeper {
 
   private boolean isOld(StoredState state, long maxAgeMillis) {
     long age = replica.clock.now() - state.time();
-    return !state.isIndexed() && state.fence() == 0 && age >= maxAgeMillis;
+    return !state.isIndexed() && !state.isPinned() && age >= maxAgeMillis;
   }
 
   /** Returns the keys that unapplied entries will change. */

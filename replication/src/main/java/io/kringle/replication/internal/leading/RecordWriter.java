@@ -77,6 +77,8 @@ final class RecordWriter {
         } else {
           proposals.write(id, request, done);
         }
+      } else if (request.write().is(Edit.Attach.class) && pause.isActive()) {
+        done.accept(new ClientMessage.Locked());
       } else if (hasWaitedForTurn || !turns.isTakenByOther(key, request.turn())) {
         proposals.write(id, request, this);
         turns.release(key, request.turn());

@@ -296,8 +296,9 @@ public final class RestoreService {
     if (row.value() instanceof StoredState state) {
       long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
       return Optional.of(
-          state.detached(
-              plan.versionOf(state.version()), now, state.expires() == 0 ? 0 : now + left));
+          state
+              .detached(plan.versionOf(state.version()), now, state.expires() == 0 ? 0 : now + left)
+              .attached(state.attachment().map(attachment -> attachment.moved(then, now))));
     }
     if (row.value() instanceof LedgerItems items) {
       return Optional.of(items.at(0, items.time() - then + now));

@@ -99,7 +99,8 @@ public final class RecordMachine {
    */
   public Optional<ClientMessage.Reply> apply(
       long index, Entry.Put put, Configuration configuration) {
-    if (put.write().is(Edit.Prepare.class) && !watermark.hasTransactions()) {
+    boolean needsCut = put.write().is(Edit.Prepare.class) || put.write().is(Edit.Attach.class);
+    if (needsCut && !watermark.hasTransactions()) {
       moveWatermark(watermark.withTransactions());
     }
     String key = put.write().key();

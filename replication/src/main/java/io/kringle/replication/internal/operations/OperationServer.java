@@ -58,6 +58,10 @@ public final class OperationServer {
     this.snapshots = new BackupSnapshots(node, groups);
     onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
     onLeader(
+        RecordMessage.ReadAttached.class,
+        read -> Id.ofKey(read.key()),
+        RecordService::readAttached);
+    onLeader(
         TransactionMessage.Observe.class, read -> Id.ofKey(read.key()), RecordService::observe);
     onLeader(
         TransactionMessage.Validate.class, read -> Id.ofKey(read.key()), RecordService::validate);

@@ -3,6 +3,8 @@ package io.kringle.replication.internal.operations;
 import io.kringle.Names;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.Edit;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -54,6 +56,15 @@ final class RecordWrites {
     if (!write.canYield(outcome)) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
+    }
+    if (outcome instanceof WriteOutcome.TooLarge large && !write.is(Edit.Prepare.class)) {
+      return Result.failed(
+          Failure.Kind.TOO_LARGE,
+          "%s would have %d bytes with the data of its entity; the maximum is %d"
+              .formatted(
+                  Names.abbreviate(write.key()),
+                  large.bytes(),
+                  ReplicationConfig.MAX_RECORD_BYTES));
     }
     return outcome instanceof WriteOutcome.Fenced fenced
         ? Result.failed(

@@ -218,6 +218,25 @@ public final class RingRecords implements Records {
   }
 
   @Override
+  public void readAttached(
+      String key, Parts parts, Duration timeout, Consumer<Result<Attached>> done) {
+    if (passes(ofKey(key), done)) {
+      client.call(
+          Id.ofKey(key),
+          new RecordMessage.ReadAttached(key, parts),
+          timeout,
+          RecordMessage.AttachedReply.class,
+          RecordMessage.AttachedReply::attached,
+          done);
+    }
+  }
+
+  @Override
+  public void onAlarm(AlarmListener listener) {
+    node.alarmListener = listener;
+  }
+
+  @Override
   public RingTransactions transactions() {
     return transactions;
   }

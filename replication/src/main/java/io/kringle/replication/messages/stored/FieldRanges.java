@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.Edit;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import java.time.Duration;
@@ -103,6 +104,9 @@ public final class FieldRanges {
   /** Returns the size of a write's keys and value. */
   public static int bytes(Write write) {
     int bytes = bytes(write.key()) + write.value().map(Bytes::size).orElse(0);
+    if (write.edit().orElse(null) instanceof Edit.Attach attach) {
+      return bytes + attach.data().size();
+    }
     return write.edit().isEmpty()
         ? bytes
         : bytes + write.relatedKeys().stream().mapToInt(FieldRanges::bytes).sum();

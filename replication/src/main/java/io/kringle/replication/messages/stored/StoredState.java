@@ -8,6 +8,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Added;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.Optional;
  * @param fence the newest fencing token seen; 0: none. It outlives the value, so a tombstone with a
  *     fence is never collected
  * @param intent the staged write of a transaction
+ * @param attachment see {@link Edit.Attach}
  */
 public record StoredState(
     long index,
@@ -51,7 +53,8 @@ public record StoredState(
     long forgotten,
     Optional<String> contentType,
     long fence,
-    Optional<Intent> intent)
+    Optional<Intent> intent,
+    @Added Optional<Attachment> attachment)
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
@@ -83,6 +86,7 @@ public record StoredState(
         watermark.index(),
         Optional.empty(),
         0,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -129,6 +133,16 @@ public record StoredState(
     return value.isPresent() || intent.isPresent();
   }
 
+  /** Whether the record matters even without a value, and so is neither collected nor omitted. */
+  public boolean isPinned() {
+    return fence > 0 || (attachment.isPresent() && attachment.get().alarm().isPresent());
+  }
+
+  /** Returns the size of the attachment. */
+  public int attachedBytes() {
+    return attachment.isEmpty() ? 0 : attachment.get().data().size();
+  }
+
   /** Whether the write must wait for the transaction that has an intent here. */
   public boolean blocks(Write write) {
     return intent.isPresent() && !write.is(Edit.Settle.class);
@@ -163,21 +177,29 @@ public record StoredState(
       return new WriteOutcome.Fenced(fence);
     }
     WriteOutcome outcome = evaluate(write.condition(), watermark);
+    int bytes = outcome instanceof WriteOutcome.Written ? combinedBytes(write) : 0;
+    if (bytes > ReplicationConfig.MAX_RECORD_BYTES) {
+      return new WriteOutcome.TooLarge(bytes);
+    }
     if (write.edit().isEmpty() || !(outcome instanceof WriteOutcome.Written written)) {
       return outcome;
     }
     if (write.edit().get() instanceof Edit.Increment increment) {
       return CounterValue.add(value, increment.delta(), written.version());
     }
-    if (write.is(Edit.Prepare.class)) {
-      int bytes = FieldRanges.bytes(write) + value.map(Bytes::size).orElse(0);
-      return bytes > ReplicationConfig.MAX_RECORD_BYTES
-          ? new WriteOutcome.TooLarge(bytes)
-          : outcome;
-    }
     return write.isFenceOnly() || (write.is(Edit.ExpiryOnly.class) && value.isEmpty())
         ? new WriteOutcome.Conflict(version, value.isPresent())
         : outcome;
+  }
+
+  /** Returns the size of a write plus what the record keeps beside it; 0 if it keeps nothing. */
+  private int combinedBytes(Write write) {
+    if (write.is(Edit.Prepare.class)) {
+      return FieldRanges.bytes(write) + value.map(Bytes::size).orElse(0) + attachedBytes();
+    }
+    return attachment.isEmpty() || write.value().isEmpty() || write.is(Edit.Attach.class)
+        ? 0
+        : FieldRanges.bytes(write) + attachedBytes();
   }
 
   /** Returns the outcome that a write with this condition would have now. */
@@ -231,6 +253,11 @@ public record StoredState(
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return touched;
     }
+    if (edit instanceof Edit.Attach attach) {
+      return touched
+          .attached(Attachment.of(attach, put.time()))
+          .written(write, written.version(), put.time());
+    }
     return edit instanceof Edit.Prepare prepare
         ? touched.with(Optional.of(Intent.of(prepare, write, put.time(), written.version())))
         : touched.written(write, written.version(), put.time());
@@ -267,20 +294,59 @@ public record StoredState(
   /** Returns the same state with another intent, or none. */
   public StoredState with(Optional<Intent> other) {
     return new StoredState(
-        index, changed, version, value, time, expires, done, forgotten, contentType, fence, other);
+        index,
+        changed,
+        version,
+        value,
+        time,
+        expires,
+        done,
+        forgotten,
+        contentType,
+        fence,
+        other,
+        attachment);
+  }
+
+  /** Returns the same state with another attachment, or none. */
+  public StoredState attached(Optional<Attachment> other) {
+    return new StoredState(
+        index,
+        changed,
+        version,
+        value,
+        time,
+        expires,
+        done,
+        forgotten,
+        contentType,
+        fence,
+        intent,
+        other);
   }
 
   /** Returns the same version, after an entry at a time has touched the record. */
   private StoredState touched(
       long entry, long at, List<CompletedOp> ops, long lost, long newFence) {
     return new StoredState(
-        entry, changed, version, value, at, expires, ops, lost, contentType, newFence, intent);
+        entry,
+        changed,
+        version,
+        value,
+        at,
+        expires,
+        ops,
+        lost,
+        contentType,
+        newFence,
+        intent,
+        attachment);
   }
 
   /** Returns a new version, created by the entry that has last touched the record. */
   private StoredState next(long number, Optional<Bytes> bytes, long end, Optional<String> type) {
     return new StoredState(
-        index, index, number, bytes, time, end, done, forgotten, type, fence, intent);
+        index, index, number, bytes, time, end, done, forgotten, type, fence, intent, attachment);
   }
 
   /**
@@ -318,7 +384,8 @@ public record StoredState(
         0,
         contentType,
         fence,
-        Optional.empty());
+        Optional.empty(),
+        attachment);
   }
 
   /**
@@ -330,13 +397,14 @@ public record StoredState(
       long entryIndex, StoredState restored, TombstoneWatermark watermark) {
     StoredState touched =
         touched(entryIndex, restored.time, done, forgotten, Math.max(fence, restored.fence));
-    if (restored.value.isEmpty()) {
+    if (restored.value.isEmpty() && (restored.attachment.isEmpty() || isIndexed())) {
       return touched;
     }
     boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
     long last = intent.map(Intent::version).orElseGet(() -> watermark.lastVersion(version));
     return touched
         .with(intent.map(Intent::superseded))
+        .attached(restored.attachment)
         .next(
             Math.max(restored.version, after(last)),
             restored.value,

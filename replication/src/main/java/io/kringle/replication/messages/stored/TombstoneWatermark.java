@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param restore the arc's restore from a backup, which skips versions too. It is kept here because
  *     splits, merges and snapshots all pass the watermark on
  * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
- * @param hasTransactions whether a transaction has ever tried to prepare a record of the arc
+ * @param hasTransactions whether a transaction has ever tried to prepare a record of the arc, or a
+ *     write has had an attachment; backups then need a cut
  */
 public record TombstoneWatermark(
     long index,
