@@ -58,6 +58,7 @@
     <module>services/tasks</module>
     <module>services/leases</module>
     <module>services/caches</module>
+    <module>services/entities</module>
     <module>services/sagas</module>
     <module>services/peers</module>
     <module>services/blobs</module>
@@ -272,6 +273,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-caches</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-entities</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -75,6 +75,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-entities</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-client</artifactId>
         <version>${project.version}</version>
       </dependency>

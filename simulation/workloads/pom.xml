@@ -52,6 +52,10 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-entities</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-sagas</artifactId>
     </dependency>
     <dependency>

@@ -102,6 +102,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleCaches.class);
   }
 
+  /** Returns the API for entities: one actor for each key, optionally with durable state. */
+  default KringleEntities entities() {
+    return feature(KringleEntities.class);
+  }
+
   /** Returns the API for topics: publish, subscribe, consumer groups and anycast. */
   default KringleTopics topics() {
     return feature(KringleTopics.class);

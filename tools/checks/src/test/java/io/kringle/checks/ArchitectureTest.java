@@ -198,6 +198,8 @@ final class ArchitectureTest {
               "io.kringle.sagas..",
               "io.kringle.leases..",
               "io.kringle.caches..",
+              "io.kringle.entities.messages..",
+              "io.kringle.entities.protocol..",
               "io.kringle.peers..",
               "io.kringle.blobs..")
           .and()

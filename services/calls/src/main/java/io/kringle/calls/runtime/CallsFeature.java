@@ -12,6 +12,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.admission.FairShare;
+import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;

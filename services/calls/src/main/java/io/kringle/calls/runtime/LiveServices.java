@@ -13,6 +13,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.FairShare;
+import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Id;

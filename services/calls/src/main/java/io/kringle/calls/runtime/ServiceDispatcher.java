@@ -12,6 +12,7 @@ import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.FairShare;
+import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Delivery;

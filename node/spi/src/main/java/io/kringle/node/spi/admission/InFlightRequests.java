@@ -1,10 +1,10 @@
-package io.kringle.calls.runtime;
+package io.kringle.node.spi.admission;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Counts the requests that must finish before a node stops. Thread-safe. */
-final class InFlightRequests {
+public final class InFlightRequests {
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
   /** Guarded by this, like the fields below. */
@@ -13,28 +13,28 @@ final class InFlightRequests {
   private boolean isStopping;
 
   /** Counts a request, or returns false if the node is stopping. */
-  synchronized boolean tryBegin() {
+  public synchronized boolean tryBegin() {
     if (!isStopping) {
       count++;
     }
     return !isStopping;
   }
 
-  synchronized boolean isStopping() {
+  public synchronized boolean isStopping() {
     return isStopping;
   }
 
-  void end() {
+  public void end() {
     change(() -> count--);
   }
 
   /** Forgets all requests, because the node has restarted. */
-  void forget() {
+  public void forget() {
     change(() -> count = 0);
   }
 
   /** Rejects further requests. Completes when none is in flight. */
-  CompletionStage<Void> stop() {
+  public CompletionStage<Void> stop() {
     change(() -> isStopping = true);
     return settled.copy();
   }

@@ -1,0 +1,125 @@
+package io.kringle;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The result of a command to a {@link DurableEntity}. All of it happens, or nothing. Immutable:
+ * each method returns a copy.
+ *
+ * @param key the key of the entity
+ * @param newState the state to store; empty to keep or delete it
+ * @param isDeleted whether the state is deleted
+ * @param response the reply to the caller
+ * @param messages to other entities, in order
+ * @param timers changes of timers, in order
+ * @param <S> the state
+ * @param <C> the commands
+ * @param <R> the replies
+ */
+public record EntityEffect<S, C, R>(
+    String key,
+    Optional<S> newState,
+    boolean isDeleted,
+    Optional<R> response,
+    List<Message<?>> messages,
+    List<Timer<C>> timers) {
+  /** The maximum delay of a timer. */
+  public static final Duration MAX_DELAY = Duration.ofDays(3_650);
+
+  /** Copies the lists. */
+  public EntityEffect {
+    messages = List.copyOf(messages);
+    timers = List.copyOf(timers);
+  }
+
+  /**
+   * A command to another durable entity.
+   *
+   * @param <T> its commands
+   */
+  public record Message<T>(EntityType<T, ?> type, String key, T command) {
+    /** Validates the arguments. */
+    public Message {
+      Objects.requireNonNull(type, "the type is null");
+      EntityType.checkKey(key);
+      Objects.requireNonNull(command, "the command is null");
+    }
+  }
+
+  /**
+   * Starts a timer, or cancels it if there is no command.
+   *
+   * @param <C> the commands
+   */
+  public record Timer<C>(String name, Duration delay, Optional<C> command) {
+    /** Validates the arguments. */
+    public Timer {
+      EntityType.check("the name of a timer", name, EntityType.MAX_NAME_BYTES);
+      if (delay.compareTo(MAX_DELAY) > 0) {
+        throw new IllegalArgumentException("the delay of a timer exceeds 3650 days: " + delay);
+      }
+    }
+  }
+
+  /** Returns the effect that does nothing. Pass it to a handler to test that without a node. */
+  public static <S, C, R> EntityEffect<S, C, R> none(String key) {
+    return new EntityEffect<>(key, Optional.empty(), false, Optional.empty(), List.of(), List.of());
+  }
+
+  /** Stores a new state of at most {@link EntityType#MAX_VALUE_BYTES}. */
+  public EntityEffect<S, C, R> persist(S state) {
+    Objects.requireNonNull(state, "the state is null");
+    return new EntityEffect<>(key, Optional.of(state), false, response, messages, timers);
+  }
+
+  /** Deletes the state, so that the next command gets the initial one. Timers keep running. */
+  public EntityEffect<S, C, R> delete() {
+    return new EntityEffect<>(key, Optional.empty(), true, response, messages, timers);
+  }
+
+  /** Replies to an {@link EntityRef#ask}. Without one, the reply is dropped. */
+  public EntityEffect<S, C, R> reply(R reply) {
+    Objects.requireNonNull(reply, "the reply is null");
+    return new EntityEffect<>(key, newState, isDeleted, Optional.of(reply), messages, timers);
+  }
+
+  /**
+   * Sends a command to a durable entity, which handles it exactly once, and after this entity's
+   * earlier messages to it.
+   *
+   * @throws IllegalArgumentException if the key is invalid
+   */
+  public <T> EntityEffect<S, C, R> send(EntityType<T, ?> type, String to, T command) {
+    List<Message<?>> more = new ArrayList<>(messages);
+    more.add(new Message<>(type, to, command));
+    return new EntityEffect<>(key, newState, isDeleted, response, more, timers);
+  }
+
+  /**
+   * Sends a command to this entity after a delay, and replaces any timer of that name. A timer is
+   * never early, and no later command overtakes one that is due.
+   *
+   * @param name 1 to {@link EntityType#MAX_NAME_BYTES} bytes of UTF-8
+   * @param delay at most {@link #MAX_DELAY}; a negative one counts as zero
+   * @throws IllegalArgumentException if the name or the delay is invalid
+   */
+  public EntityEffect<S, C, R> startTimer(String name, Duration delay, C command) {
+    Objects.requireNonNull(command, "the command is null");
+    return with(new Timer<>(name, delay, Optional.of(command)));
+  }
+
+  /** Cancels a timer, if it is running. */
+  public EntityEffect<S, C, R> cancelTimer(String name) {
+    return with(new Timer<>(name, Duration.ZERO, Optional.empty()));
+  }
+
+  private EntityEffect<S, C, R> with(Timer<C> timer) {
+    List<Timer<C>> more = new ArrayList<>(timers);
+    more.add(timer);
+    return new EntityEffect<>(key, newState, isDeleted, response, messages, more);
+  }
+}

@@ -1,0 +1,31 @@
+package io.kringle;
+
+/**
+ * Runs one actor for each key, on the member that owns the key. Thread-safe.
+ *
+ * <pre>{@code
+ * EntityType<Long, Long> type = EntityType.of("counter", Long.class, Long.class);
+ * node.entities().register(DurableEntity.of(type, Long.class, 0L,
+ *     (count, delta, effect) -> effect.persist(count + delta).reply(count + delta)));
+ * long visits = node.entities().of(type).ref("home-page").ask(1L).await();
+ * }</pre>
+ *
+ * <p>An entity is activated by its first command, and passivated when it is idle, when its key
+ * moves, or when too many are active: a virtual actor (Bernstein et al. 2014, "Orleans: Distributed
+ * Virtual Actors for Programmability and Scalability").
+ */
+public interface KringleEntities {
+  /** Returns the entities of a type, on any member or client. The type need not be registered. */
+  <C, R> Entities<C, R> of(EntityType<C, R> type);
+
+  /**
+   * Makes this member host the entities of a type whose keys it owns. Every member must do so,
+   * preferably in {@link KringleBuilder#beforeJoin}.
+   *
+   * @return a registration that passivates this member's entities of the type when closed
+   * @throws IllegalArgumentException if the type is already registered on this node, or its initial
+   *     state cannot be serialized
+   * @throws KringleException of kind {@code INVALID} on a client
+   */
+  Registration register(EntityDefinition<?, ?> definition);
+}

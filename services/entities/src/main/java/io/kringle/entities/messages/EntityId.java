@@ -1,0 +1,49 @@
+package io.kringle.entities.messages;
+
+import io.kringle.EntityType;
+import io.kringle.Names;
+import io.kringle.ring.Id;
+import java.util.Optional;
+
+/** The address of an entity. */
+public record EntityId(String type, String key) {
+  public EntityId {
+    EntityType.checkName(type);
+    EntityType.checkKey(key);
+  }
+
+  /** Returns the entity whose state a record of the store holds, if any. */
+  public static Optional<EntityId> ofRecord(String recordKey) {
+    int start = EntityType.STORE_PREFIX.length();
+    int slash = recordKey.indexOf('/', start);
+    if (!recordKey.startsWith(EntityType.STORE_PREFIX) || slash < 0) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new EntityId(recordKey.substring(start, slash), recordKey.substring(slash + 1)));
+    } catch (IllegalArgumentException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the key of the record that holds a durable entity's state. */
+  public String recordKey() {
+    return EntityType.STORE_PREFIX + type + '/' + key;
+  }
+
+  /** Returns the position on the ring. It is that of the record, so the host is its leader. */
+  public Id position() {
+    return Id.ofKey(recordKey());
+  }
+
+  /** Returns an upper bound of the encoded size. */
+  public int bytes() {
+    return 3 * (type.length() + key.length()) + 8;
+  }
+
+  @Override
+  public String toString() {
+    return "entity " + Names.abbreviate(key) + " of type " + Names.abbreviate(type);
+  }
+}

@@ -1,0 +1,116 @@
+package io.kringle.entities.messages;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
+import java.util.List;
+
+/**
+ * The attachment of a durable entity's record: all that it stores beside its state. Times are
+ * milliseconds on the entity's own clock.
+ *
+ * @param clock the time of the write; the clock continues with the age of the attachment
+ * @param outbox the messages that are not acknowledged, oldest first
+ */
+public record EntityMetadata(
+    long clock,
+    List<Session> sessions,
+    List<KeyedReply> keyedReplies,
+    List<Outgoing> outbox,
+    List<Cursor> cursors,
+    List<Timer> timers,
+    UnknownFields unknown)
+    implements Message {
+  public static final EntityMetadata EMPTY =
+      new EntityMetadata(
+          0, List.of(), List.of(), List.of(), List.of(), List.of(), UnknownFields.NONE);
+
+  /** An upper bound of the encoded numbers and headers of one element. */
+  public static final int ELEMENT_BYTES = 40;
+
+  public EntityMetadata {
+    Ranges.number("a time", clock);
+    sessions = List.copyOf(sessions);
+    keyedReplies = List.copyOf(keyedReplies);
+    outbox = List.copyOf(outbox);
+    cursors = List.copyOf(cursors);
+    timers = List.copyOf(timers);
+  }
+
+  /** Whether there is nothing to store. */
+  public boolean isEmpty() {
+    return sessions.isEmpty()
+        && keyedReplies.isEmpty()
+        && outbox.isEmpty()
+        && cursors.isEmpty()
+        && timers.isEmpty()
+        && unknown.values().isEmpty();
+  }
+
+  /**
+   * The commands of one calling node.
+   *
+   * @param last the sequence number of the last one that was handled
+   * @param receipts of those that the caller may still retry, oldest first
+   */
+  public record Session(long id, long last, long expires, List<Receipt> receipts) {
+    public Session {
+      Ranges.number("a time", expires);
+      receipts = List.copyOf(receipts);
+    }
+  }
+
+  /** The outcome of a command. */
+  public record Receipt(long sequence, long expires, Outcome outcome) {
+    public int bytes() {
+      return ELEMENT_BYTES + outcome.bytes();
+    }
+  }
+
+  /** The reply to a command with an idempotency key. */
+  public record KeyedReply(String key, long expires, Handled outcome) {
+    public KeyedReply {
+      Ranges.number("a time", expires);
+    }
+
+    public int bytes() {
+      return ELEMENT_BYTES + 3 * key.length() + outcome.bytes();
+    }
+  }
+
+  /**
+   * A message to another entity.
+   *
+   * @param id random and positive
+   */
+  public record Outgoing(long id, long time, EntityId to, Bytes command) {
+    public Outgoing {
+      Ranges.number("a time", time);
+    }
+
+    public int bytes() {
+      return ELEMENT_BYTES + to.bytes() + command.size();
+    }
+  }
+
+  /** The last message that this entity has handled from the outbox of a sender. */
+  public record Cursor(EntityId sender, long last) {
+    public int bytes() {
+      return ELEMENT_BYTES + sender.bytes();
+    }
+  }
+
+  /** A command that the entity receives at a time. */
+  public record Timer(String name, long due, Bytes command) {
+    public Timer {
+      Ranges.number("a time", due);
+    }
+
+    public int bytes() {
+      return ELEMENT_BYTES + 3 * name.length() + command.size();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.kringle.entities.messages;
+
+import io.kringle.common.access.Role;
+import io.kringle.ring.Requirement;
+import io.kringle.ring.Schema;
+
+/** Assigns the type numbers of the messages and stored data of entities: 750 to 779. */
+public final class EntityWireNumbers {
+  private EntityWireNumbers() {}
+
+  public static void register(Schema schema) {
+    schema
+        .add(750, EntityId.class)
+        .add(751, EntityMessage.Command.class)
+        .addCarried(752, EntityMessage.Locate.class)
+        .addCarried(753, EntityMessage.Owner.class)
+        .addCarried(754, EntityMessage.Invoke.class)
+        .addCarried(755, EntityMessage.Handled.class)
+        .addCarried(756, EntityMessage.Failed.class)
+        .addCarried(757, EntityMessage.Rejected.class)
+        .addCarried(758, EntityMessage.InDoubt.class)
+        .addCarried(759, EntityMessage.NotOwner.class)
+        .addCarried(760, EntityMessage.Wake.class)
+        .addCarried(761, EntityMessage.Notify.class)
+        .addCarried(762, EntityMessage.Acknowledged.class)
+        .addCarried(770, EntityMetadata.class)
+        .add(771, EntityMetadata.Session.class)
+        .add(772, EntityMetadata.Receipt.class)
+        .add(773, EntityMetadata.KeyedReply.class)
+        .add(774, EntityMetadata.Outgoing.class)
+        .add(775, EntityMetadata.Cursor.class)
+        .add(776, EntityMetadata.Timer.class)
+        // Any client may list the members that it can reach.
+        .allowFromAllClients(EntityMessage.Locate.class)
+        .allowFromClients(
+            EntityMessage.Invoke.class,
+            invoke -> Requirement.name(invoke.entity().type(), Role.PUBLISH));
+  }
+}

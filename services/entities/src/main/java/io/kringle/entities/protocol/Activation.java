@@ -1,0 +1,92 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * An entity while it is active on this node. The base class bounds its mailbox, which counts each
+ * request from its arrival until its response.
+ */
+abstract class Activation {
+  static final int MAX_MESSAGES = 1_024;
+  private static final long MAX_BYTES = 8 << 20;
+
+  final ActivationTable table;
+  final EntityId entity;
+  final Id position;
+
+  /** Maintained by the table, like {@link #isStopping} and {@link #cachedBytes}. */
+  long usedAt;
+
+  boolean isStopping;
+  long cachedBytes;
+
+  private int messages;
+  private long bytes;
+
+  Activation(ActivationTable table, EntityId entity, Id position) {
+    this.table = table;
+    this.entity = entity;
+    this.position = position;
+  }
+
+  /** Handles a command, and calls {@code respond} exactly once. */
+  abstract void invoke(Invoke request, Consumer<Message> respond);
+
+  /** Ends the activation, and removes it from the table now or later. Called at most once. */
+  abstract void stop();
+
+  /** Whether it can stop without disturbing any work. */
+  boolean isIdle() {
+    return messages == 0;
+  }
+
+  final int messages() {
+    return messages;
+  }
+
+  /** Takes room in the mailbox for a request, or rejects it. */
+  final void admit(int size, Consumer<Message> respond, Consumer<Consumer<Message>> handle) {
+    Optional<Rejected> rejection = reserve(size);
+    if (rejection.isPresent()) {
+      respond.accept(rejection.get());
+    } else {
+      handle.accept(
+          response -> {
+            release(size);
+            respond.accept(response);
+          });
+    }
+  }
+
+  /** Takes room in the mailbox, or returns why there is none. */
+  final Optional<Rejected> reserve(int size) {
+    if (messages >= MAX_MESSAGES || bytes + size > MAX_BYTES) {
+      return overloaded(
+          "the mailbox of %s is full, with %d messages of %d bytes"
+              .formatted(entity, messages, bytes));
+    }
+    if (!table.mailboxes.tryTake(entity.type(), size)) {
+      return overloaded("the node is overloaded: " + table.mailboxes.describe(entity.type()));
+    }
+    messages++;
+    bytes += size;
+    return Optional.empty();
+  }
+
+  final void release(int size) {
+    messages--;
+    bytes -= size;
+    table.mailboxes.release(entity.type(), size);
+  }
+
+  private static Optional<Rejected> overloaded(String reason) {
+    return Optional.of(new Rejected(Failure.Kind.OVERLOADED, reason));
+  }
+}

@@ -1,0 +1,114 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Passes commands to an actor, at most once and in each sender's order.
+ *
+ * <p>Invariant: a command that the actor never took from its mailbox is returned to its caller, who
+ * sends it to the next activation.
+ */
+final class ActorActivation extends Activation {
+  /** A forgotten sender only loses its pipelining until its open calls have ended. */
+  private static final int MAX_SESSIONS = 64;
+
+  private final Consumer<Runnable> inStep;
+  private final HostedType.Actor actor;
+
+  /** The sequence number of each sender's last command. */
+  private final BoundedMap<Long, Long> last = BoundedMap.lru(MAX_SESSIONS);
+
+  private final Set<Pending> pending = new LinkedHashSet<>(2);
+  private boolean hasHandledAny;
+
+  private static final class Pending {
+    final Consumer<Message> respond;
+    BooleanSupplier isTaken = () -> false;
+
+    Pending(Consumer<Message> respond) {
+      this.respond = respond;
+    }
+  }
+
+  ActorActivation(
+      ActivationTable table,
+      EntityId entity,
+      Id position,
+      HostedType.Actors type,
+      Consumer<Runnable> inStep) {
+    super(table, entity, position);
+    this.inStep = inStep;
+    actor = type.spawn(entity.key(), failure -> inStep.accept(() -> stopped(failure)));
+  }
+
+  @Override
+  void invoke(Invoke request, Consumer<Message> respond) {
+    long delivered = last.getOrDefault(request.session(), 0L);
+    if (!request.command().idempotencyKey().isEmpty()) {
+      respond.accept(
+          new Rejected(
+              Failure.Kind.INVALID, entity + " is not durable, so it accepts no idempotency key"));
+    } else if (request.mayRepeat() || request.sequence() <= delivered) {
+      respond.accept(unknown("was out of reach, and may have received the command"));
+    } else if (request.previous() > delivered) {
+      respond.accept(Rejected.OUT_OF_ORDER);
+    } else {
+      last.put(request.session(), request.sequence());
+      Pending call = new Pending(respond);
+      pending.add(call);
+      call.isTaken =
+          actor.deliver(
+              request.command(),
+              Duration.ofMillis(request.timeoutMillis()),
+              outcome -> inStep.accept(() -> answered(call, outcome)));
+    }
+  }
+
+  private void answered(Pending call, Outcome outcome) {
+    hasHandledAny = true;
+    if (pending.remove(call)) {
+      call.respond.accept(outcome);
+    }
+  }
+
+  @Override
+  void stop() {
+    actor.stop();
+  }
+
+  private void stopped(Optional<String> failure) {
+    boolean hasStarted =
+        hasHandledAny || pending.stream().anyMatch(call -> call.isTaken.getAsBoolean());
+    // Another activation would most likely fail in the same way.
+    Message returned =
+        hasStarted
+            ? new Rejected(Failure.Kind.UNAVAILABLE, "its actor has stopped")
+            : new Rejected(
+                Failure.Kind.REFUSED,
+                entity + " did not start: " + failure.orElse("its actor stopped at once"));
+    for (Pending call : pending) {
+      call.respond.accept(
+          call.isTaken.getAsBoolean() ? unknown("stopped before it had replied") : returned);
+    }
+    pending.clear();
+    table.remove(this);
+  }
+
+  private Failed unknown(String predicate) {
+    return new Failed(Failure.Kind.OUTCOME_UNKNOWN, entity + " " + predicate);
+  }
+}

@@ -1,0 +1,185 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Bytes;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMetadata;
+import io.kringle.entities.messages.EntityMetadata.Cursor;
+import io.kringle.entities.messages.EntityMetadata.Outgoing;
+import io.kringle.entities.protocol.HostedType.Transition;
+import io.kringle.ring.UnknownFields;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * A durable entity while a {@link Turn} changes it.
+ *
+ * <p>Invariant: the metadata has at most {@link #MAX_BYTES}, so it fits a record with any state.
+ */
+final class Draft {
+  static final int MAX_BYTES = 680 * 1024;
+
+  /** Callers cannot fill the rest, so timers and messages can still drain a full entity. */
+  static final int MAX_CALLER_BYTES = 512 * 1024;
+
+  final ReceiptTable receipts;
+  private final long now;
+  private final UnknownFields unknown;
+  private final List<Outgoing> outbox;
+  private final Map<EntityId, Cursor> cursors = new LinkedHashMap<>();
+  private final Map<String, EntityMetadata.Timer> timers = new LinkedHashMap<>();
+  private Optional<Bytes> state;
+  private long nextId;
+
+  /** Without the receipts. */
+  private long bytes;
+
+  private boolean needsWrite;
+
+  /** Creates a draft whose messages get ids from {@code firstId} on. */
+  Draft(Snapshot snapshot, long now, long firstId) {
+    EntityMetadata metadata = snapshot.metadata();
+    this.now = now;
+    nextId = firstId;
+    state = snapshot.state();
+    unknown = metadata.unknown();
+    receipts = new ReceiptTable(metadata, now);
+    outbox = new ArrayList<>(metadata.outbox());
+    bytes = unknown.bytes();
+    outbox.forEach(message -> bytes += message.bytes());
+    metadata.cursors().forEach(cursor -> setCursor(cursor.sender(), cursor.last()));
+    metadata.timers().forEach(this::put);
+    needsWrite = false;
+  }
+
+  Optional<Bytes> state() {
+    return state;
+  }
+
+  long bytes() {
+    return bytes + receipts.bytes();
+  }
+
+  boolean needsWrite() {
+    return needsWrite;
+  }
+
+  void requireWrite() {
+    needsWrite = true;
+  }
+
+  boolean hasEffect(Transition transition) {
+    return !transition.state().equals(state)
+        || !transition.messages().isEmpty()
+        || !transition.timers().isEmpty();
+  }
+
+  /** Returns the most that a transition adds to the size. */
+  long growth(Transition transition) {
+    long growth = 0;
+    for (HostedType.Send send : transition.messages()) {
+      growth += new Outgoing(0, now, send.to(), send.command()).bytes();
+    }
+    Set<String> replaced = new HashSet<>();
+    for (HostedType.TimerChange change : transition.timers()) {
+      EntityMetadata.Timer earlier = timers.get(change.name());
+      growth += started(change).map(EntityMetadata.Timer::bytes).orElse(0);
+      growth -= earlier != null && replaced.add(change.name()) ? earlier.bytes() : 0;
+    }
+    return growth;
+  }
+
+  private Optional<EntityMetadata.Timer> started(HostedType.TimerChange change) {
+    return change
+        .command()
+        .map(
+            command ->
+                new EntityMetadata.Timer(change.name(), now + change.delayMillis(), command));
+  }
+
+  void apply(Transition transition) {
+    needsWrite |= hasEffect(transition);
+    state = transition.state();
+    for (HostedType.Send send : transition.messages()) {
+      Outgoing message = new Outgoing(nextId++, now, send.to(), send.command());
+      outbox.add(message);
+      bytes += message.bytes();
+    }
+    for (HostedType.TimerChange change : transition.timers()) {
+      removeTimer(change.name());
+      started(change).ifPresent(this::put);
+    }
+  }
+
+  /** Returns the timers that are due, earliest first. */
+  List<EntityMetadata.Timer> dueTimers() {
+    return timers.isEmpty()
+        ? List.of()
+        : timers.values().stream()
+            .filter(timer -> timer.due() <= now)
+            .sorted(Comparator.comparingLong(EntityMetadata.Timer::due))
+            .toList();
+  }
+
+  boolean has(EntityMetadata.Timer timer) {
+    return timer.equals(timers.get(timer.name()));
+  }
+
+  /** Adds a timer whose name is free. */
+  void put(EntityMetadata.Timer timer) {
+    timers.put(timer.name(), timer);
+    bytes += timer.bytes();
+    needsWrite = true;
+  }
+
+  void removeTimer(String name) {
+    EntityMetadata.Timer removed = timers.remove(name);
+    if (removed != null) {
+      bytes -= removed.bytes();
+      needsWrite = true;
+    }
+  }
+
+  /** Sets the last handled message of a sender; 0 removes the cursor. */
+  void setCursor(EntityId sender, long last) {
+    Cursor before =
+        last == 0 ? cursors.remove(sender) : cursors.put(sender, new Cursor(sender, last));
+    Cursor after = cursors.get(sender);
+    bytes += (after == null ? 0 : after.bytes()) - (before == null ? 0 : before.bytes());
+    needsWrite |= !Objects.equals(before, after);
+  }
+
+  /** Removes the messages to an entity up to one of them, if that is still in the outbox. */
+  void acknowledge(EntityId receiver, long last) {
+    for (int i = 0; i < outbox.size(); i++) {
+      if (outbox.get(i).id() == last && outbox.get(i).to().equals(receiver)) {
+        List<Outgoing> head = outbox.subList(0, i + 1);
+        Predicate<Outgoing> isHandled = message -> message.to().equals(receiver);
+        bytes -= head.stream().filter(isHandled).mapToLong(Outgoing::bytes).sum();
+        head.removeIf(isHandled);
+        needsWrite = true;
+        return;
+      }
+    }
+  }
+
+  Snapshot snapshot() {
+    return new Snapshot(
+        state,
+        new EntityMetadata(
+            now,
+            receipts.sessions(),
+            receipts.keyedReplies(),
+            outbox,
+            List.copyOf(cursors.values()),
+            List.copyOf(timers.values()),
+            unknown));
+  }
+}

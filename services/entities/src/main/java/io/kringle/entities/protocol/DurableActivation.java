@@ -1,0 +1,277 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.InDoubt;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.NotOwner;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.replication.Records;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a durable entity in turns. A {@link Turn} handles all waiting work against the cached
+ * snapshot. Its result is committed by a write on the condition of the cached version, or, if
+ * nothing changed, by a read that finds that version.
+ *
+ * <p>Invariants: at most one turn is in progress. No response, notification or alarm depends on a
+ * turn that is not committed. So any number of activations of one entity are safe.
+ */
+final class DurableActivation extends Activation {
+  private static final int MAX_CONFLICTS = 4;
+
+  /** The assumed heap of an activation without a state. */
+  private static final int BASE_BYTES = 1_024;
+
+  private static final NotOwner NOT_OWNER = new NotOwner();
+
+  private final HostContext host;
+  private final HostedType.Durable type;
+  private final Inbox inbox;
+  private final Outbox outbox;
+
+  /** Oldest first. The first {@link #requestsInTurn} belong to the current turn. */
+  private final List<Request> requests = new ArrayList<>();
+
+  private final List<Consumer<Message>> wakes = new ArrayList<>();
+  private int requestsInTurn;
+  private int wakesInTurn;
+  private Phase phase = Phase.IDLE;
+
+  /** The last committed content, with receipts that need no write; null until it is loaded. */
+  private @Nullable Snapshot snapshot;
+
+  private long version;
+
+  /** The entity's clock minus the node's, in milliseconds. */
+  private long clockOffset;
+
+  private int conflicts;
+
+  private enum Phase {
+    IDLE,
+    /** Loading, running a turn, or validating it: nothing can take effect. */
+    READING,
+    WRITING,
+    ENDED
+  }
+
+  /** A command, with its deadline in milliseconds of the node's clock. */
+  private record Request(Invoke invoke, long deadline, Consumer<Message> respond) {}
+
+  DurableActivation(HostContext host, EntityId entity, Id position, HostedType.Durable type) {
+    super(host.table(), entity, position);
+    this.host = host;
+    this.type = type;
+    inbox = new Inbox(this, host.records(), this::advance);
+    outbox = new Outbox(entity, host, this::notifyReceivers);
+  }
+
+  @Override
+  void invoke(Invoke request, Consumer<Message> respond) {
+    requests.add(new Request(request, millis() + request.timeoutMillis(), respond));
+    advance();
+  }
+
+  void wake(Consumer<Message> respond) {
+    wakes.add(respond);
+    advance();
+  }
+
+  void notified(EntityId sender, Consumer<Message> respond) {
+    inbox.notified(sender, respond);
+    advance();
+  }
+
+  @Override
+  boolean isIdle() {
+    return super.isIdle() && phase == Phase.IDLE && inbox.isEmpty() && outbox.isIdle();
+  }
+
+  /** A write in flight still answers its callers, who would otherwise be in doubt. */
+  @Override
+  void stop() {
+    if (phase != Phase.WRITING) {
+      end(NOT_OWNER);
+    }
+  }
+
+  private long millis() {
+    return Math.floorDiv(host.world().now(), 1_000_000);
+  }
+
+  private void notifyReceivers() {
+    if (phase != Phase.ENDED && snapshot != null) {
+      outbox.send(snapshot.metadata().outbox());
+    }
+    advance();
+  }
+
+  private void advance() {
+    if (phase != Phase.IDLE) {
+      return;
+    }
+    if (snapshot == null) {
+      load();
+      return;
+    }
+    inbox.fetch(snapshot.metadata());
+    List<Turn.Mail> mail = inbox.take();
+    Map<EntityId, Long> acknowledgements = outbox.acknowledgements();
+    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && acknowledgements.isEmpty()) {
+      return;
+    }
+    List<Turn.Call> calls = new ArrayList<>(requests.size());
+    requests.forEach(each -> calls.add(new Turn.Call(each.invoke, each.deadline + clockOffset)));
+    requestsInTurn = requests.size();
+    wakesInTurn = wakes.size();
+    run(snapshot, new Turn.Input(acknowledgements, wakesInTurn > 0, mail, calls));
+  }
+
+  private void load() {
+    phase = Phase.READING;
+    host.records().read(entity, Records.Parts.VALUE, then(this::loaded));
+  }
+
+  private void loaded(EntityRecords.Stored stored) {
+    if (!table.resize(this, BASE_BYTES + 2L * stored.bytes())) {
+      end(
+          new Rejected(
+              Failure.Kind.OVERLOADED, "the states of busy entities fill the node's cache"));
+      return;
+    }
+    snapshot = stored.snapshot();
+    version = stored.version();
+    clockOffset = stored.time() - millis();
+    phase = Phase.IDLE;
+    notifyReceivers();
+  }
+
+  private void run(Snapshot before, Turn.Input input) {
+    phase = Phase.READING;
+    long now = millis() + clockOffset;
+    long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
+    type.execute(
+        () -> {
+          Turn.Output output = new Turn(entity, type, before, now, firstId).run(input);
+          host.inStep().accept(() -> commit(input, output));
+        });
+  }
+
+  private void commit(Turn.Input input, Turn.Output output) {
+    if (phase == Phase.ENDED) {
+      return;
+    }
+    if (output.needsWrite()) {
+      phase = Phase.WRITING;
+      Consumer<WriteOutcome> written =
+          outcome -> {
+            if (outcome instanceof WriteOutcome.Written next) {
+              version = next.version();
+              committed(input, output);
+            } else {
+              conflict();
+            }
+          };
+      host.records().write(entity, version, output.snapshot(), type.contentType(), then(written));
+    } else {
+      Consumer<EntityRecords.Stored> validated =
+          current -> {
+            if (current.version() == version) {
+              committed(input, output);
+            } else {
+              conflict();
+            }
+          };
+      host.records().read(entity, Records.Parts.VERSION, then(validated));
+    }
+  }
+
+  private void committed(Turn.Input input, Turn.Output output) {
+    Snapshot after = output.snapshot();
+    snapshot = after;
+    conflicts = 0;
+    respondToTurn(output.responses()::get);
+    List<Consumer<Message>> woken = wakes.subList(0, wakesInTurn);
+    woken.forEach(respond -> respond.accept(Handled.NO_REPLY));
+    woken.clear();
+    inbox.committed(output.acknowledgements());
+    outbox.committed(input.acknowledgements());
+    output.timerFailure().ifPresent(problem -> host.warnings().report(entity, problem));
+    outbox.send(after.metadata().outbox());
+    if (isStopping) {
+      end(NOT_OWNER);
+    } else if (!table.resize(this, BASE_BYTES + 2 * output.bytes())) {
+      end(new Rejected(Failure.Kind.UNAVAILABLE, "the node's cache of states is full"));
+    } else {
+      inbox.cleanUp(after.metadata(), input.isWoken() && after.state().isEmpty(), millis());
+      phase = Phase.IDLE;
+      advance();
+    }
+  }
+
+  private void respondToTurn(IntFunction<Message> response) {
+    for (int i = 0; i < requestsInTurn; i++) {
+      requests.get(i).respond().accept(response.apply(i));
+    }
+    requests.subList(0, requestsInTurn).clear();
+    requestsInTurn = 0;
+  }
+
+  /** Another activation, or a user of the store, has changed the record: the turn is repeated. */
+  private void conflict() {
+    if (isStopping) {
+      end(NOT_OWNER);
+    } else if (++conflicts > MAX_CONFLICTS) {
+      end(new Rejected(Failure.Kind.UNAVAILABLE, "others keep changing its record"));
+    } else {
+      snapshot = null;
+      inbox.reset();
+      load();
+    }
+  }
+
+  /** Returns a callback that continues after a success, and ends the activation otherwise. */
+  private <T> Consumer<Result<T>> then(Consumer<T> next) {
+    return result -> {
+      if (phase == Phase.ENDED) {
+        return;
+      }
+      if (result instanceof Result.Ok<T> ok) {
+        next.accept(ok.value());
+      } else if (result instanceof Result.Failed<T> failed) {
+        failed(failed.failure());
+      }
+    };
+  }
+
+  private void failed(Failure failure) {
+    Failure.Kind kind = failure.kind();
+    boolean isInDoubt = kind == Failure.Kind.OUTCOME_UNKNOWN || kind == Failure.Kind.TIMEOUT;
+    if (isInDoubt && phase == Phase.WRITING) {
+      respondToTurn(any -> new InDoubt(failure.message()));
+    }
+    end(new Rejected(isInDoubt ? Failure.Kind.UNAVAILABLE : kind, failure.message()));
+  }
+
+  private void end(Message response) {
+    phase = Phase.ENDED;
+    requests.forEach(request -> request.respond().accept(response));
+    requests.clear();
+    wakes.forEach(respond -> respond.accept(response));
+    wakes.clear();
+    inbox.rejectAll(response);
+    table.remove(this);
+  }
+}

@@ -1,0 +1,135 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.entities.EntitiesConfig;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.Locate;
+import io.kringle.entities.messages.EntityMessage.Notify;
+import io.kringle.entities.messages.EntityMessage.Wake;
+import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import io.kringle.routing.Routing;
+import java.time.Duration;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The protocol of entities on one node. {@code docs/internals/entities.md} describes it. */
+public final class EntitiesLayer implements Layer {
+  private final LayerContext context;
+  private final EntityClient client;
+  private final ActivationTable table;
+  private final StuckEntities warnings;
+  private Optional<EntityHost> host = Optional.empty();
+  private Supplier<List<String>> types = List::of;
+
+  public EntitiesLayer(LayerContext context) {
+    this.context = context;
+    client = new EntityClient(context.world(), context.ring(), context.routing());
+    table = new ActivationTable(context.world(), context.settings().get(EntitiesConfig.class));
+    warnings = new StuckEntities(context.world());
+  }
+
+  /**
+   * Starts to serve. Call it once, before the node joins.
+   *
+   * @param inStep runs a task in a later step of this instance of the node; thread-safe
+   */
+  public void start(TypeRegistry registry, Consumer<Runnable> inStep) {
+    Routing routing = context.routing();
+    EntityRecords records = new EntityRecords(context.records(), context.codec());
+    EntityHost local =
+        new EntityHost(
+            context.ring(),
+            new HostContext(context.world(), routing, records, table, warnings, inStep),
+            registry);
+    host = Optional.of(local);
+    types = registry::names;
+    routing.onDeliver(Locate.class, (delivery, request, responder) -> local.locate(responder));
+    routing.onDeliver(
+        Invoke.class, (delivery, request, responder) -> local.invoke(request, responder::reply));
+    routing.onDeliver(
+        Notify.class, (delivery, request, responder) -> local.notified(request, responder::reply));
+    routing.onDeliver(
+        Wake.class, (delivery, request, responder) -> local.wake(request, responder::reply));
+    context.records().onAlarm(local::alarm);
+    context
+        .ring()
+        .listen(
+            new RingListener() {
+              @Override
+              public void leafSetChanged(LeafSet before, LeafSet after) {
+                local.ownershipChanged();
+              }
+
+              @Override
+              public void lost(Peer peer) {
+                client.lost(peer);
+              }
+            });
+  }
+
+  /**
+   * Sends a command, after this node's earlier commands to the entity.
+   *
+   * @param done runs exactly once, with the reply if there is one
+   */
+  public void send(
+      EntityId entity, Command command, Duration timeout, Consumer<Result<Optional<Bytes>>> done) {
+    client.send(entity, command, timeout, done);
+  }
+
+  /** Passivates all entities of a type. */
+  public void passivate(String type) {
+    table.stopIf(activation -> activation.entity.type().equals(type));
+  }
+
+  @Override
+  public void unreachable(Peer peer, String reason) {
+    client.owners.remove(peer);
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    host.ifPresentOrElse(local -> local.stop(done), done);
+  }
+
+  @Override
+  public void health(HealthReport report) {
+    warnings.health(report);
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    Map<String, IntSummaryStatistics> mailboxes = new LinkedHashMap<>();
+    types.get().forEach(type -> mailboxes.put(type, new IntSummaryStatistics()));
+    table.forEach(
+        activation ->
+            mailboxes
+                .computeIfAbsent(activation.entity.type(), type -> new IntSummaryStatistics())
+                .accept(activation.messages()));
+    mailboxes.forEach(
+        (type, sizes) ->
+            metrics
+                .series("entities.active", sizes.getCount(), "type", type)
+                .series("entities.mailbox.messages", sizes.getSum(), "type", type)
+                .series("entities.mailbox.max", Math.max(0, sizes.getMax()), "type", type));
+  }
+
+  @Override
+  public void checkInvariants() {
+    table.checkInvariants();
+  }
+}

@@ -1,0 +1,149 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.Names;
+import io.kringle.common.Alarm;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.NotOwner;
+import io.kringle.entities.messages.EntityMessage.Notify;
+import io.kringle.entities.messages.EntityMessage.Owner;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.entities.messages.EntityMessage.Wake;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.RingView;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Responder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Activates the entities whose keys this node owns, and passes requests to them. */
+final class EntityHost {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+  private static final AskOptions WAKE = AskOptions.within(Duration.ofSeconds(2));
+
+  private final RingView ring;
+  private final HostContext context;
+  private final ActivationTable table;
+  private final TypeRegistry registry;
+  private boolean isStopping;
+
+  EntityHost(RingView ring, HostContext context, TypeRegistry registry) {
+    this.ring = ring;
+    this.context = context;
+    this.table = context.table();
+    this.registry = registry;
+  }
+
+  void locate(Responder responder) {
+    responder.reply(
+        ring.ownsArc() && !isStopping
+            ? new Owner(ring.self(), ring.leafSet().arc())
+            : new NotOwner());
+  }
+
+  void invoke(Invoke request, Consumer<Message> respond) {
+    Activation activation = activate(request.entity(), false, respond);
+    if (activation != null) {
+      activation.admit(request.bytes(), respond, once -> activation.invoke(request, once));
+    }
+  }
+
+  void notified(Notify request, Consumer<Message> respond) {
+    if (activate(request.entity(), true, respond) instanceof DurableActivation durable) {
+      durable.admit(
+          request.sender().bytes(), respond, once -> durable.notified(request.sender(), once));
+    }
+  }
+
+  void wake(Wake request, Consumer<Message> respond) {
+    if (activate(request.entity(), true, respond) instanceof DurableActivation durable) {
+      durable.admit(0, respond, durable::wake);
+    }
+  }
+
+  /** Passes the alarm of a record that this node leads to its owner, which is usually this node. */
+  void alarm(String recordKey, Runnable done) {
+    EntityId entity = EntityId.ofRecord(recordKey).orElse(null);
+    if (entity == null) {
+      done.run();
+      return;
+    }
+    context
+        .routing()
+        .ask(
+            entity.position(),
+            new Wake(entity),
+            WAKE,
+            result -> {
+              if (result instanceof Result.Ok<Message> ok
+                  && ok.value() instanceof Rejected rejected
+                  && rejected.isLasting()) {
+                context.warnings().report(entity, "it cannot be woken: " + rejected.reason());
+              }
+              done.run();
+            });
+  }
+
+  /** Returns the activation of an entity; if there can be none, responds and returns null. */
+  private @Nullable Activation activate(
+      EntityId entity, boolean mustBeDurable, Consumer<Message> respond) {
+    Activation active = table.use(entity);
+    if (active != null && (!mustBeDurable || active instanceof DurableActivation)) {
+      return active;
+    }
+    Id position = entity.position();
+    HostedType type = registry.find(entity.type()).orElse(null);
+    if (isStopping || !ring.ownsArc() || !ring.owns(position)) {
+      respond.accept(new NotOwner());
+    } else if (type == null) {
+      respond.accept(
+          new Rejected(
+              Failure.Kind.NO_SERVICE,
+              "node %s has no entity type %s; register it on every member"
+                  .formatted(ring.self(), Names.abbreviate(entity.type()))));
+    } else if (mustBeDurable && (active != null || type instanceof HostedType.Actors)) {
+      respond.accept(new Rejected(Failure.Kind.INVALID, entity + " is not durable"));
+    } else if (table.isStopping(entity)) {
+      respond.accept(new Rejected(Failure.Kind.UNAVAILABLE, "it is still stopping"));
+    } else {
+      Optional<Rejected> rejection = table.makeRoom();
+      if (rejection.isEmpty()) {
+        return start(entity, position, type);
+      }
+      respond.accept(rejection.get());
+    }
+    return null;
+  }
+
+  private Activation start(EntityId entity, Id position, HostedType type) {
+    Activation activation =
+        type instanceof HostedType.Actors actors
+            ? new ActorActivation(table, entity, position, actors, context.inStep())
+            : new DurableActivation(context, entity, position, (HostedType.Durable) type);
+    table.add(activation);
+    registry.activated(entity.type());
+    return activation;
+  }
+
+  void ownershipChanged() {
+    table.stopIf(activation -> !ring.owns(activation.position));
+  }
+
+  /** Lets the actors finish their mailboxes, but does not wait long for one that is blocked. */
+  void stop(Runnable done) {
+    isStopping = true;
+    Alarm end = new Alarm(context.world(), done);
+    end.within(STOP_TIMEOUT);
+    table.stopAll(
+        () -> {
+          if (end.isSet()) {
+            end.within(Duration.ZERO);
+          }
+        });
+  }
+}

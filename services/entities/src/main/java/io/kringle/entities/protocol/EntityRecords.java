@@ -1,0 +1,91 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMetadata;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Records;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Codec;
+import io.kringle.ring.MalformedMessageException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads and writes the records of durable entities. */
+record EntityRecords(Records records, Codec codec) {
+  /** Outlasts the election of a leader. The callers' retries cover longer outages. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * An entity as it is stored.
+   *
+   * @param time the entity's clock when it was read
+   */
+  record Stored(long version, Snapshot snapshot, long time, int bytes) {}
+
+  void read(EntityId entity, Records.Parts parts, Consumer<Result<Stored>> done) {
+    records.readAttached(
+        entity.recordKey(),
+        parts,
+        TIMEOUT,
+        result -> done.accept(result.then(attached -> decode(entity, attached))));
+  }
+
+  private Result<Stored> decode(EntityId entity, Records.Attached attached) {
+    Optional<Bytes> state = attached.record().value();
+    return metadata(attached.data())
+        .map(
+            metadata ->
+                Result.ok(
+                    new Stored(
+                        attached.record().version(),
+                        new Snapshot(state, metadata),
+                        metadata.clock() + attached.age().toMillis(),
+                        state.map(Bytes::size).orElse(0) + attached.data().size())))
+        .orElseGet(
+            () ->
+                Result.failed(
+                    Failure.Kind.CORRUPT,
+                    "the record of " + entity + " was written by a later version of Kringle"));
+  }
+
+  private Optional<EntityMetadata> metadata(Bytes data) {
+    if (data.size() == 0) {
+      return Optional.of(EntityMetadata.EMPTY);
+    }
+    try {
+      return codec.decode(data.array()) instanceof EntityMetadata metadata
+          ? Optional.of(metadata)
+          : Optional.empty();
+    } catch (MalformedMessageException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces one version of an entity. Its alarm counts from the clock of its metadata. */
+  void write(
+      EntityId entity,
+      long version,
+      Snapshot snapshot,
+      Optional<String> contentType,
+      Consumer<Result<WriteOutcome>> done) {
+    EntityMetadata metadata = snapshot.metadata();
+    Bytes data = metadata.isEmpty() ? Bytes.EMPTY : Bytes.of(codec.encode(metadata));
+    records.write(
+        new Write(
+            entity.recordKey(),
+            new WriteCondition.AtVersion(version),
+            snapshot.state(),
+            Optional.empty(),
+            snapshot.state().isPresent() ? contentType : Optional.empty(),
+            Optional.of(new Edit.Attach(data, snapshot.alarm(metadata.clock()))),
+            0),
+        TIMEOUT,
+        done);
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.EntityType;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The application's code for one type of entity, on serialized values. */
+public sealed interface HostedType {
+  /** A type whose entities have durable state. */
+  non-sealed interface Durable extends HostedType {
+    /** Runs a task on a thread that may call {@link #handle}. */
+    void execute(Runnable task);
+
+    /** Calls the application's function, and never throws. An empty state is the initial one. */
+    Result<Transition> handle(String key, Optional<Bytes> state, Bytes command);
+
+    /** Returns the media type of the states. */
+    Optional<String> contentType();
+  }
+
+  /**
+   * The effect of a command. No value exceeds {@link EntityType#MAX_VALUE_BYTES}.
+   *
+   * @param state the state afterwards; empty if none is stored
+   */
+  record Transition(
+      Optional<Bytes> state,
+      Optional<Bytes> reply,
+      List<Send> messages,
+      List<TimerChange> timers) {}
+
+  /** A message to another entity. */
+  record Send(EntityId to, Bytes command) {}
+
+  /** Starts a timer, or cancels it if there is no command. */
+  record TimerChange(String name, long delayMillis, Optional<Bytes> command) {}
+
+  /** A type whose entities are actors that keep their state in memory. */
+  non-sealed interface Actors extends HostedType {
+    /**
+     * Starts an actor, without running the application's code on this thread.
+     *
+     * @param stopped runs once, on any thread, after the actor's last message. It receives the
+     *     description of the exception that has stopped the actor, if any
+     */
+    Actor spawn(String key, Consumer<Optional<String>> stopped);
+  }
+
+  /** A running actor. No method blocks. */
+  interface Actor {
+    /**
+     * Adds a command to the mailbox.
+     *
+     * @param done runs at most once, on any thread, and not while the command is in the mailbox
+     * @return tells whether the actor has taken the command from the mailbox
+     */
+    BooleanSupplier deliver(Command command, Duration timeout, Consumer<Outcome> done);
+
+    /** Stops the actor after the commands in its mailbox. */
+    void stop();
+  }
+}

@@ -1,0 +1,234 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage;
+import io.kringle.entities.messages.EntityMessage.Acknowledged;
+import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.entities.messages.EntityMetadata;
+import io.kringle.entities.messages.EntityMetadata.Cursor;
+import io.kringle.entities.messages.EntityMetadata.Outgoing;
+import io.kringle.entities.protocol.HostedType.Transition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Applies everything that waits for a durable entity to a {@link Draft}: acknowledgements, due
+ * timers, messages of other entities and commands, in that order. It runs on a handler thread, and
+ * shares nothing mutable with the node. Its responses are valid only once its result is committed.
+ */
+final class Turn {
+  private static final long TIMER_RETRY_MILLIS = 5_000;
+
+  private static final Rejected EXPIRED =
+      new Rejected(Failure.Kind.UNAVAILABLE, "the command has waited far beyond its timeout");
+
+  private final EntityId entity;
+  private final HostedType.Durable type;
+  private final Draft draft;
+  private final long now;
+
+  /** A command, with its caller's deadline on the entity's clock. */
+  record Call(Invoke request, long deadline) {}
+
+  /**
+   * Messages from the outbox of another entity.
+   *
+   * @param cursor this entity's cursor, or 0 if the sender no longer has that message
+   * @param messages those that follow it
+   */
+  record Mail(EntityId sender, long cursor, List<Outgoing> messages) {}
+
+  /**
+   * The work of a turn.
+   *
+   * @param acknowledgements the last message that each receiver has handled
+   * @param isWoken whether the alarm has fired, and so must be set again
+   */
+  record Input(
+      Map<EntityId, Long> acknowledgements, boolean isWoken, List<Mail> mail, List<Call> calls) {}
+
+  /**
+   * The result of a turn, with the responses in the order of the input.
+   *
+   * @param needsWrite if false, it suffices to check that the record is unchanged
+   */
+  record Output(
+      Snapshot snapshot,
+      long bytes,
+      boolean needsWrite,
+      Optional<String> timerFailure,
+      List<Acknowledged> acknowledgements,
+      List<EntityMessage> responses) {}
+
+  Turn(EntityId entity, HostedType.Durable type, Snapshot before, long now, long firstId) {
+    this.entity = entity;
+    this.type = type;
+    this.now = now;
+    draft = new Draft(before, now, firstId);
+  }
+
+  Output run(Input input) {
+    if (input.isWoken()) {
+      draft.requireWrite();
+    }
+    input.acknowledgements().forEach(draft::acknowledge);
+    Optional<String> timerFailure = fireTimers();
+    List<Acknowledged> acknowledgements = new ArrayList<>();
+    input.mail().forEach(mail -> acknowledgements.add(receive(mail)));
+    List<EntityMessage> responses = new ArrayList<>(input.calls().size());
+    input.calls().forEach(call -> responses.add(respond(call)));
+    return new Output(
+        draft.snapshot(),
+        draft.bytes() + draft.state().map(Bytes::size).orElse(0),
+        draft.needsWrite(),
+        timerFailure,
+        acknowledgements,
+        responses);
+  }
+
+  private Optional<String> fireTimers() {
+    Optional<String> problem = Optional.empty();
+    for (EntityMetadata.Timer timer : draft.dueTimers()) {
+      if (draft.has(timer)) {
+        draft.removeTimer(timer.name());
+        Optional<Failed> failure = apply(timer.command(), 0);
+        if (failure.isPresent()) {
+          draft.put(
+              new EntityMetadata.Timer(timer.name(), now + TIMER_RETRY_MILLIS, timer.command()));
+          problem =
+              Optional.of(
+                  "timer " + Names.abbreviate(timer.name()) + " fails: " + failure.get().reason());
+        }
+      }
+    }
+    return problem;
+  }
+
+  private Acknowledged receive(Mail mail) {
+    long last = mail.cursor();
+    Optional<Failed> failure = Optional.empty();
+    for (Outgoing message : mail.messages()) {
+      failure = apply(message.command(), new Cursor(mail.sender(), 0).bytes());
+      if (failure.isPresent()) {
+        break;
+      }
+      last = message.id();
+    }
+    draft.setCursor(mail.sender(), last);
+    return new Acknowledged(last, failure);
+  }
+
+  /** Applies a command that has no caller, and leaves room for some more bytes. */
+  private Optional<Failed> apply(Bytes command, int reserved) {
+    return handle(command)
+        .fold(
+            transition -> {
+              long growth = draft.growth(transition) + reserved;
+              if (growth > Draft.MAX_CALLER_BYTES) {
+                return Optional.of(tooLarge(growth));
+              }
+              if (!fits(growth, Draft.MAX_BYTES)) {
+                return Optional.of(new Failed(Failure.Kind.OVERLOADED, full().reason()));
+              }
+              draft.apply(transition);
+              return Optional.empty();
+            },
+            failure -> Optional.of(failed(failure)));
+  }
+
+  private EntityMessage respond(Call call) {
+    Invoke request = call.request();
+    ReceiptTable receipts = draft.receipts;
+    if (now - call.deadline() > ReceiptTable.RETENTION_MILLIS / 2) {
+      return EXPIRED;
+    }
+    receipts.acknowledge(request);
+    long last = receipts.last(request);
+    if (request.previous() > last) {
+      return Rejected.OUT_OF_ORDER;
+    }
+    EntityMessage response =
+        request.sequence() <= last
+            ? receipts.replay(request)
+            : receipts
+                .keyedReply(request)
+                .map(earlier -> record(call, earlier, Optional.empty()))
+                .orElseGet(() -> execute(call));
+    // Even an outcome without an effect must be stored if a copy may still arrive, or that copy
+    // could take effect after the caller has learned that the command had none.
+    if (response instanceof Outcome && (request.mayRepeat() || ReceiptTable.isKeyed(request))) {
+      draft.requireWrite();
+    }
+    return response;
+  }
+
+  private EntityMessage execute(Call call) {
+    Command command = call.request().command();
+    return handle(command.payload())
+        .fold(
+            transition -> {
+              if (command.needsReply() && transition.reply().isEmpty()) {
+                String reason = entity + " has no reply to this command; send it with tell";
+                return record(call, new Failed(Failure.Kind.REFUSED, reason), Optional.empty());
+              }
+              boolean keepsReply = command.needsReply() || ReceiptTable.isKeyed(call.request());
+              Handled outcome = keepsReply ? new Handled(transition.reply()) : Handled.NO_REPLY;
+              return record(call, outcome, Optional.of(transition).filter(draft::hasEffect));
+            },
+            failure -> record(call, failed(failure), Optional.empty()));
+  }
+
+  /** Applies an effect and remembers its outcome, if both fit. */
+  private EntityMessage record(Call call, Outcome outcome, Optional<Transition> effect) {
+    long added = effect.map(draft::growth).orElse(0L);
+    long growth = added + ReceiptTable.cost(call.request(), outcome, effect.isPresent());
+    if (growth > Draft.MAX_CALLER_BYTES) {
+      return record(call, tooLarge(growth), Optional.empty());
+    }
+    boolean isLasting = added > 0 || ReceiptTable.isKeyed(call.request());
+    if (!fits(growth, isLasting ? Draft.MAX_CALLER_BYTES : Draft.MAX_BYTES)) {
+      return full();
+    }
+    effect.ifPresent(draft::apply);
+    draft.receipts.record(call.request(), call.deadline(), outcome, effect.isPresent());
+    return outcome;
+  }
+
+  private Result<Transition> handle(Bytes command) {
+    return type.handle(entity.key(), draft.state(), command);
+  }
+
+  private boolean fits(long growth, int limit) {
+    return growth <= 0 || draft.bytes() + growth <= limit;
+  }
+
+  private Rejected full() {
+    return new Rejected(
+        Failure.Kind.OVERLOADED,
+        "%s stores %d bytes of undelivered messages, timers and recent replies, and has no room"
+                .formatted(entity, draft.bytes())
+            + " for more");
+  }
+
+  private static Failed tooLarge(long bytes) {
+    return new Failed(
+        Failure.Kind.TOO_LARGE,
+        "the messages, timers and reply of the command take %d bytes; the maximum is %d"
+            .formatted(bytes, Draft.MAX_CALLER_BYTES));
+  }
+
+  private static Failed failed(Failure failure) {
+    return new Failed(failure.kind(), failure.message());
+  }
+}

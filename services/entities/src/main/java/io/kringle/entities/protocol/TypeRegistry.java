@@ -1,0 +1,15 @@
+package io.kringle.entities.protocol;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The types of entities that the application has registered. They outlive a node's restart. */
+public interface TypeRegistry {
+  Optional<HostedType> find(String type);
+
+  /** Returns the names of the types, sorted. */
+  List<String> names();
+
+  /** Counts an activation. */
+  void activated(String type);
+}

@@ -1,0 +1,231 @@
+package io.kringle.entities.runtime;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Props;
+import akka.actor.typed.Signal;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import io.kringle.common.Failure;
+import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.protocol.HostedType;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the behaviors of an {@link ActorEntity}. An interceptor unwraps the commands on the actor's
+ * own thread, and reports when each is handled, which is what bounds the mailbox. Thread-safe.
+ */
+// Justification for the broad catches: each failure of the application must reach its caller.
+@SuppressWarnings("IllegalCatch")
+final class ActorType<C, R, M> implements HostedType.Actors {
+  /** Several nodes may share an actor system. */
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private static final Failed NO_REPLY =
+      new Failed(Failure.Kind.TIMEOUT, "the actor did not reply within the timeout");
+
+  private final ActorEntity<C, R, M> definition;
+  private final ActorSystem<?> system;
+  private final PayloadType<C> commands;
+  private final PayloadType<R> replies;
+  private final Consumer<Throwable> log;
+
+  ActorType(ActorEntity<C, R, M> definition, PayloadTypes types, Consumer<Throwable> log) {
+    this.definition = definition;
+    this.system = definition.system();
+    this.log = log;
+    commands = types.of(definition.type().commands());
+    replies = types.of(definition.type().replies());
+  }
+
+  @Override
+  public HostedType.Actor spawn(String key, Consumer<Optional<String>> stopped) {
+    Interceptor interceptor = new Interceptor(stopped);
+    Behavior<M> inner = Behaviors.setup(context -> definition.behavior().apply(key));
+    try {
+      return new Handle(
+          system.systemActorOf(
+              Behaviors.intercept(() -> interceptor, inner),
+              "kringle-entity-" + NUMBERS.incrementAndGet(),
+              Props.empty()));
+    } catch (IllegalStateException terminating) {
+      stopped.accept(Optional.of("its actor system has terminated"));
+      return new Handle(system.ignoreRef());
+    }
+  }
+
+  /** The messages that the behavior does not see. */
+  private sealed interface Control {}
+
+  private record Stop() implements Control {}
+
+  private record Envelope(Pending call, ActorRef<?> replyTo) implements Control {}
+
+  /** A command on its way through the actor. */
+  private static final class Pending {
+    final Command command;
+    private final Consumer<Outcome> done;
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    volatile boolean isTaken;
+    volatile boolean isExpired;
+
+    Pending(Command command, Consumer<Outcome> done) {
+      this.done = done;
+      this.command = command;
+    }
+
+    void end(Outcome outcome) {
+      if (hasEnded.compareAndSet(false, true)) {
+        done.accept(outcome);
+      }
+    }
+
+    void fail(Failure failure) {
+      end(new Failed(failure.kind(), failure.message()));
+    }
+  }
+
+  private final class Handle implements HostedType.Actor {
+    private final ActorRef<Control> actor;
+
+    Handle(ActorRef<Control> actor) {
+      this.actor = actor;
+    }
+
+    @Override
+    public BooleanSupplier deliver(Command command, Duration timeout, Consumer<Outcome> done) {
+      Pending call = new Pending(command, done);
+      if (command.needsReply()) {
+        // Akka's stages run other dependents on the common pool.
+        var unused =
+            AskPattern.<Control, R>ask(
+                    actor, replyTo -> new Envelope(call, replyTo), timeout, system.scheduler())
+                .whenCompleteAsync((reply, failure) -> replied(call, reply), Runnable::run);
+      } else {
+        actor.tell(new Envelope(call, system.ignoreRef()));
+      }
+      return () -> call.isTaken;
+    }
+
+    private void replied(Pending call, @Nullable R reply) {
+      if (reply == null) {
+        call.isExpired = true;
+        if (call.isTaken) {
+          call.end(NO_REPLY);
+        }
+        return;
+      }
+      try {
+        call.end(new Handled(Optional.of(Payloads.limited("the reply", replies.write(reply)))));
+      } catch (RuntimeException unserializable) {
+        log.accept(unserializable);
+        call.fail(Payloads.failure(unserializable));
+      }
+    }
+
+    @Override
+    public void stop() {
+      actor.tell(new Stop());
+    }
+  }
+
+  private final class Interceptor extends BehaviorInterceptor<Control, M> {
+    private final Consumer<Optional<String>> stopped;
+    private boolean hasStopped;
+
+    Interceptor(Consumer<Optional<String>> stopped) {
+      super(Control.class);
+      this.stopped = stopped;
+    }
+
+    @Override
+    public Behavior<M> aroundStart(TypedActorContext<Control> context, PreStartTarget<M> target) {
+      try {
+        Behavior<M> started = target.start(context);
+        if (!Behavior.isAlive(started)) {
+          reportStop(Optional.empty());
+        }
+        return started;
+      } catch (Throwable thrown) {
+        log.accept(thrown);
+        reportStop(Optional.of(ApiFailures.reason(thrown)));
+        return Behaviors.stopped();
+      }
+    }
+
+    @Override
+    public Behavior<M> aroundReceive(
+        TypedActorContext<Control> context, Control message, ReceiveTarget<M> target) {
+      if (!(message instanceof Envelope envelope)) {
+        return Behaviors.stopped();
+      }
+      Pending call = envelope.call();
+      call.isTaken = true;
+      try {
+        Behavior<M> next =
+            unwrap(envelope).map(own -> target.apply(context, own)).orElseGet(Behaviors::same);
+        if (Behavior.isUnhandled(next)) {
+          call.end(new Failed(Failure.Kind.REFUSED, "the actor does not handle this command"));
+        } else if (!call.command.needsReply()) {
+          call.end(Handled.NO_REPLY);
+        } else if (call.isExpired) {
+          call.end(NO_REPLY);
+        }
+        return next;
+      } catch (Throwable thrown) {
+        // An Error that reached Akka would terminate the application's actor system.
+        log.accept(thrown);
+        call.fail(Payloads.failure(thrown));
+        return Behaviors.stopped();
+      }
+    }
+
+    private Optional<M> unwrap(Envelope envelope) {
+      C command;
+      try {
+        command = commands.read(envelope.call().command.payload().array());
+      } catch (MalformedEntityException mismatch) {
+        envelope.call().fail(Payloads.invalidCommand(mismatch));
+        return Optional.empty();
+      }
+      return Optional.of(definition.message().apply(command, envelope.replyTo().<R>unsafeUpcast()));
+    }
+
+    @Override
+    public Behavior<M> aroundSignal(
+        TypedActorContext<Control> context, Signal signal, SignalTarget<M> target) {
+      try {
+        return target.apply(context, signal);
+      } finally {
+        if (signal instanceof PostStop) {
+          reportStop(Optional.empty());
+        }
+      }
+    }
+
+    private void reportStop(Optional<String> failure) {
+      if (!hasStopped) {
+        hasStopped = true;
+        stopped.accept(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.kringle.entities.runtime;
+
+import io.kringle.DurableEntity;
+import io.kringle.EntityEffect;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.protocol.HostedType;
+import io.kringle.entities.protocol.HostedType.Send;
+import io.kringle.entities.protocol.HostedType.TimerChange;
+import io.kringle.entities.protocol.HostedType.Transition;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Calls the function of a {@link DurableEntity} with serialized values. Thread-safe. */
+final class DurableType<S, C, R> implements HostedType.Durable {
+  private final DurableEntity.Handler<S, C, R> handler;
+  private final PayloadTypes types;
+  private final PayloadType<S> states;
+  private final PayloadType<C> commands;
+  private final PayloadType<R> replies;
+  private final Map<Class<?>, PayloadType<?>> messageTypes = new ConcurrentHashMap<>();
+  private final Bytes initialState;
+  private final Executor executor;
+  private final Consumer<Throwable> log;
+
+  DurableType(
+      DurableEntity<S, C, R> definition,
+      PayloadTypes types,
+      Executor executor,
+      Consumer<Throwable> log) {
+    this.handler = definition.handler();
+    this.types = types;
+    this.executor = executor;
+    this.log = log;
+    states = types.of(definition.stateClass());
+    commands = types.of(definition.type().commands());
+    replies = types.of(definition.type().replies());
+    initialState =
+        Payloads.readable("the initial state", states, states.write(definition.initialState()));
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    executor.execute(task);
+  }
+
+  @Override
+  public Optional<String> contentType() {
+    return states.contentType();
+  }
+
+  // Justification for catching everything: a command must fail alone, and not its whole turn.
+  @SuppressWarnings("IllegalCatch")
+  @Override
+  public Result<Transition> handle(String key, Optional<Bytes> stored, Bytes command) {
+    try {
+      return decodeAndHandle(key, stored, command);
+    } catch (Throwable thrown) {
+      log.accept(thrown);
+      return Result.failed(Payloads.failure(thrown));
+    }
+  }
+
+  /** Each command gets a new copy of the state, so a function that mutates it does no harm. */
+  private Result<Transition> decodeAndHandle(String key, Optional<Bytes> stored, Bytes payload) {
+    C command;
+    S state;
+    try {
+      command = commands.read(payload.array().clone());
+    } catch (MalformedEntityException mismatch) {
+      return Result.failed(Payloads.invalidCommand(mismatch));
+    }
+    try {
+      state = states.read(stored.orElse(initialState).array().clone());
+    } catch (MalformedEntityException mismatch) {
+      return Result.failed(
+          Failure.Kind.REFUSED,
+          "the state of the entity cannot be read; change its class, or repair its record in the"
+              + " store: "
+              + mismatch.getMessage());
+    }
+    EntityEffect<S, C, R> effect =
+        Objects.requireNonNull(
+            handler.handle(state, command, EntityEffect.none(key)), "it returned null");
+    Optional<Bytes> next =
+        effect
+            .newState()
+            .map(value -> Payloads.readable("the state", states, states.write(value, state)))
+            .or(() -> effect.isDeleted() ? Optional.empty() : stored);
+    List<Send> messages = new ArrayList<>(effect.messages().size());
+    effect.messages().forEach(message -> messages.add(encode(message)));
+    List<TimerChange> timers = new ArrayList<>(effect.timers().size());
+    effect.timers().forEach(timer -> timers.add(encode(timer)));
+    Optional<Bytes> reply =
+        effect.response().map(value -> Payloads.limited("the reply", replies.write(value)));
+    return Result.ok(new Transition(next, reply, messages, timers));
+  }
+
+  @SuppressWarnings("unchecked") // Justification: the map has each class with its own type.
+  private <T> Send encode(EntityEffect.Message<T> message) {
+    PayloadType<T> type =
+        (PayloadType<T>) messageTypes.computeIfAbsent(message.type().commands(), types::of);
+    return new Send(
+        new EntityId(message.type().name(), message.key()),
+        Payloads.readable("a message", type, type.write(message.command())));
+  }
+
+  /** Rounds the delay up, and covers the fraction that the entity's clock omits. */
+  private TimerChange encode(EntityEffect.Timer<C> timer) {
+    Duration delay = timer.delay();
+    return new TimerChange(
+        timer.name(),
+        delay.isNegative() || delay.isZero() ? 0 : delay.toMillis() + 2,
+        timer
+            .command()
+            .map(value -> Payloads.readable("a timer's command", commands, commands.write(value))));
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.entities.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.protocol.EntitiesLayer;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.FairShare;
+import io.kringle.node.spi.admission.InFlightRequests;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Takes commands from the application's threads to the node, within limits. Thread-safe. */
+final class OutgoingCommands {
+  private static final long MAX_BYTES = 64 << 20;
+  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  final CallQueue calls;
+
+  /** Keeps one type that does not respond from using all of the node's calls. */
+  private final FairShare share;
+
+  private final InFlightRequests inFlight = new InFlightRequests();
+
+  OutgoingCommands(CallQueue calls) {
+    this.calls = calls;
+    share = new FairShare(calls.limit(), MAX_BYTES);
+  }
+
+  /** Completes when the commands that were sent so far have ended. */
+  CompletionStage<Void> drain() {
+    return inFlight.stop();
+  }
+
+  KringleFuture<Optional<Bytes>> send(EntityId entity, Command command, Duration timeout) {
+    int bytes = command.payload().size();
+    if (!share.tryTake(entity.type(), bytes)) {
+      return calls.failed(
+          KringleException.overloaded(
+              "this node has sent too many commands: " + share.describe(entity.type()),
+              RETRY_AFTER));
+    }
+    boolean isCounted = inFlight.tryBegin();
+    KringleFuture<Optional<Bytes>> result =
+        calls.ask(
+            "entity",
+            OutgoingCommands::exception,
+            (stack, done) -> stack.layer(EntitiesLayer.class).send(entity, command, timeout, done));
+    var unused =
+        result.whenComplete(
+            (reply, failure) -> {
+              share.release(entity.type(), bytes);
+              if (isCounted) {
+                inFlight.end();
+              }
+            });
+    return result;
+  }
+
+  private static KringleException exception(Failure failure) {
+    return failure.kind() == Failure.Kind.OVERLOADED
+        ? KringleException.overloaded(failure.message(), RETRY_AFTER)
+        : ApiFailures.of(failure);
+  }
+}

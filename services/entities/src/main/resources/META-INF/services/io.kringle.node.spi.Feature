@@ -1,0 +1,1 @@
+io.kringle.entities.runtime.EntitiesFeature

@@ -1,0 +1,205 @@
+package io.kringle.entities.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.Behaviors;
+import io.kringle.CallOptions;
+import io.kringle.Entities;
+import io.kringle.EntityRef;
+import io.kringle.EntityType;
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.KringleFuture;
+import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.ring.Id;
+import io.kringle.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Actors on real nodes. */
+final class ActorEntitiesTest {
+  private static final EntityType<String, String> TYPE =
+      EntityType.of("log", String.class, String.class);
+  private static final int MAX_ACTIVE = 20;
+  private static final Set<String> STOPPED = ConcurrentHashMap.newKeySet();
+  private static final Semaphore GATE = new Semaphore(0);
+
+  private static ActorSystem<Void> system;
+  private static Kringle host;
+  private static Kringle client;
+
+  private record Request(String text, ActorRef<String> replyTo) {}
+
+  /** Replies with all that it has received. */
+  private static Behavior<Request> log(String key, String lines) {
+    return Behaviors.receive(Request.class)
+        .onMessage(
+            Request.class,
+            request -> {
+              switch (request.text()) {
+                case "throw" -> throw new StackOverflowError("too deep");
+                case "block" -> GATE.acquire();
+                case "ignore" -> {
+                  return Behaviors.same();
+                }
+                default -> request.replyTo().tell(lines + request.text());
+              }
+              return log(key, lines + request.text());
+            })
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              STOPPED.add(key);
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private static Behavior<Request> start(String key) {
+    if (key.equals("stillborn")) {
+      throw new IllegalStateException("no database");
+    }
+    return log(key, "");
+  }
+
+  private static KringleBuilder member(int maxActive) {
+    return Kringle.builder()
+        .set("entities.max-active", maxActive)
+        .beforeJoin(
+            node ->
+                node.entities()
+                    .register(
+                        ActorEntity.of(TYPE, system, ActorEntitiesTest::start, Request::new)));
+  }
+
+  @BeforeAll
+  static void startNodes() {
+    system = ActorSystem.create(Behaviors.empty(), "application");
+    host = member(MAX_ACTIVE).startAndWait();
+    client = Kringle.builder().client().seeds(host.endpoint()).startAndWait();
+  }
+
+  @AfterAll
+  static void stopNodes() {
+    client.close();
+    host.close();
+    system.terminate();
+  }
+
+  private static EntityRef<String, String> ref(String key) {
+    return client.entities().of(TYPE).ref(key);
+  }
+
+  private static ThrowableAssertAlternative<KringleException> assertFails(
+      Kind kind, KringleFuture<?> call) {
+    return assertThatExceptionOfType(KringleException.class)
+        .isThrownBy(call::await)
+        .matches(failure -> failure.kind() == kind, "of kind " + kind);
+  }
+
+  @Test
+  void oneActorReceivesTheCommandsOfItsKeyInOrder() {
+    List<String> lines = IntStream.range(0, 300).mapToObj(i -> i + ",").toList();
+    lines.forEach(ref("ordered")::tell);
+    assertThat(ref("ordered").ask(".").await()).isEqualTo(String.join("", lines) + ".");
+    assertThat(ref("another").ask(".").await()).isEqualTo(".");
+  }
+
+  @Test
+  void failureReachesItsCallerAndANewActorGetsTheRest() {
+    KringleFuture<Void> blocked = ref("failing").tell("block");
+    KringleFuture<String> thrown = ref("failing").ask("throw");
+    KringleFuture<String> next = ref("failing").ask("b");
+    GATE.release();
+    blocked.await();
+    assertFails(Kind.REFUSED, thrown).withMessageContaining("too deep");
+    assertThat(next.await()).isEqualTo("b");
+  }
+
+  @Test
+  void actorThatCannotStartFailsItsCallers() {
+    assertFails(Kind.REFUSED, ref("stillborn").ask("a")).withMessageContaining("no database");
+  }
+
+  @Test
+  void unansweredAskTimesOutAndDelaysNoOther() {
+    KringleFuture<String> forEver = ref("silent").ask("ignore", CallOptions.timeout("1s"));
+    assertThat(ref("silent").ask("a").await()).isEqualTo("a");
+    assertFails(Kind.TIMEOUT, forEver);
+  }
+
+  @Test
+  void fullMailboxRejectsAllSenders() {
+    CallOptions patient = CallOptions.timeout(Await.LIMIT);
+    List<KringleFuture<Void>> accepted = new ArrayList<>();
+    EntityRef<String, String> local = host.entities().of(TYPE).ref("busy");
+    local.ask("a").await();
+    accepted.add(local.tell("block", patient));
+    IntStream.range(1, 1_024).forEach(i -> accepted.add(local.tell("ignore", patient)));
+    host.entities().of(TYPE).ref("beside").ask("a").await();
+    assertFails(Kind.OVERLOADED, ref("busy").tell("b")).withMessageContaining("mailbox");
+    GATE.release();
+    accepted.forEach(KringleFuture::await);
+    assertThat(ref("busy").ask("c").await()).isEqualTo("ablockc");
+  }
+
+  @Test
+  void leastRecentlyUsedActorIsStoppedAtTheLimit() {
+    IntStream.rangeClosed(0, MAX_ACTIVE).forEach(i -> ref("many-" + i).ask("a").await());
+    Await.await().until(() -> STOPPED.contains("many-0"));
+    assertThat(ref("many-" + MAX_ACTIVE).ask("b").await()).isEqualTo("ab");
+    assertThat(ref("many-0").ask("b").await()).isEqualTo("b");
+  }
+
+  @Test
+  void actorStopsWhenItsKeyMoves() {
+    try (Kringle first = member(1_000).startAndWait()) {
+      Entities<String, String> logs = first.entities().of(TYPE);
+      List<String> keys = IntStream.range(0, 50).mapToObj(i -> "moving-" + i).toList();
+      keys.forEach(key -> logs.ref(key).ask("a").await());
+      try (Kringle second = member(1_000).seeds(first.endpoint()).startAndWait()) {
+        Id firstId = Id.ofHex(first.id());
+        Id secondId = Id.ofHex(second.id());
+        for (String key : keys) {
+          boolean hasMoved = new EntityId("log", key).position().isCloserTo(secondId, firstId);
+          Await.await().pollDelay(Duration.ZERO).until(() -> STOPPED.contains(key) == hasMoved);
+          assertThat(logs.ref(key).ask("b").await()).isEqualTo(hasMoved ? "b" : "ab");
+        }
+      }
+    }
+    assertThat(STOPPED).contains("moving-0", "moving-49");
+  }
+
+  @Test
+  void actorRejectsAnIdempotencyKey() {
+    assertFails(Kind.INVALID, ref("keyed").ask("a", CallOptions.timeout("5s").idempotencyKey("k")));
+  }
+
+  @Test
+  void clientCannotHostEntities() {
+    assertThatExceptionOfType(KringleException.class)
+        .isThrownBy(
+            () ->
+                client
+                    .entities()
+                    .register(ActorEntity.of(TYPE, system, ActorEntitiesTest::start, Request::new)))
+        .withMessageContaining("on the members");
+  }
+}
