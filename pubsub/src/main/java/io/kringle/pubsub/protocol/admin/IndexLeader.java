@@ -23,6 +23,7 @@ import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
@@ -39,13 +40,11 @@ record IndexLeader(ServiceContext context) implements ServiceState {
     return ReplicatedService.of(CollectionKind.TOPIC_INDEX, IndexLeader::new)
         .idempotent(UpdateIndex.class, IndexLeader::update)
         .query(ReadIndex.class, IndexLeader::page)
-        .query(
-            IndexMessage.ReadConsumers.class,
-            (leader, read) ->
-                leader.page(new ReadIndex(Id.ofKey(read.topic()).toString(), read.after())))
+        .query(IndexMessage.ReadConsumers.class, (leader, read) -> leader.page(consumers(read)))
         .query(
             CountMembers.class,
             (leader, count) -> Result.ok(new MemberCount(members.applyAsInt(count.group()))))
+        .prefetch(context -> context.stored().page("", READ_BYTES), IndexLeader::prefetchItem)
         .describedAs(
             items ->
                 items.id().equals(TopicIndex.TOPICS)
@@ -56,9 +55,27 @@ record IndexLeader(ServiceContext context) implements ServiceState {
 
   @Override
   public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
+    prefetchItem(request, items);
+    asRead(request).ifPresent(this::find);
+  }
+
+  /** Names the item whose key follows from the request alone. */
+  private static void prefetchItem(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof UpdateIndex update) {
       items.item(TopicIndex.key(update.entry()));
     }
+    asRead(request).map(ReadIndex::prefix).filter(key -> !key.isEmpty()).ifPresent(items::item);
+  }
+
+  private static Optional<ReadIndex> asRead(LeaderRequest<?> request) {
+    if (request instanceof IndexMessage.ReadConsumers read) {
+      return Optional.of(consumers(read));
+    }
+    return request instanceof ReadIndex read ? Optional.of(read) : Optional.empty();
+  }
+
+  private static ReadIndex consumers(IndexMessage.ReadConsumers read) {
+    return new ReadIndex(Id.ofKey(read.topic()).toString(), read.after());
   }
 
   private Result<IndexUpdated> update(UpdateIndex update) {
@@ -83,6 +100,15 @@ record IndexLeader(ServiceContext context) implements ServiceState {
 
   /** Skips an entry that a later release has written in a form that is unknown here. */
   private Result<IndexPage> page(ReadIndex read) {
+    List<EncodedItem> found = find(read);
+    int size = IndexMessage.PAGE_SIZE;
+    return Result.ok(
+        new IndexPage(
+            found.stream().limit(size).flatMap(it -> it.read(IndexEntry.class).stream()).toList(),
+            found.size() > size ? found.get(size - 1).key() : ""));
+  }
+
+  private List<EncodedItem> find(ReadIndex read) {
     List<EncodedItem> found = new ArrayList<>();
     String after = read.after();
     if (after.isEmpty() && !read.prefix().isEmpty()) {
@@ -100,10 +126,6 @@ record IndexLeader(ServiceContext context) implements ServiceState {
       }
       after = items.get(items.size() - 1).key();
     }
-    int size = IndexMessage.PAGE_SIZE;
-    return Result.ok(
-        new IndexPage(
-            found.stream().limit(size).flatMap(it -> it.read(IndexEntry.class).stream()).toList(),
-            found.size() > size ? found.get(size - 1).key() : ""));
+    return found;
   }
 }

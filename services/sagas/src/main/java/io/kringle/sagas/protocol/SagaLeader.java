@@ -5,6 +5,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
@@ -46,6 +47,7 @@ final class SagaLeader implements ServiceState {
   private final Map<String, TaskSupervisor> supervisors = new LinkedHashMap<>();
 
   private final Alarm expiry;
+  private final ItemLoader loader;
   private long supervisorBytes;
 
   /** Creates a leader; {@code finished} receives the state of each saga that finishes. */
@@ -56,6 +58,7 @@ final class SagaLeader implements ServiceState {
     this.config = config;
     this.finished = finished;
     this.expiry = new Alarm(context, this::expire);
+    this.loader = context.newLoader();
     this.table = new SagaTable(context.items(), config);
   }
 
@@ -191,9 +194,17 @@ final class SagaLeader implements ServiceState {
   }
 
   private void expire() {
-    table.removeExpired(now());
+    removeOldest(table.expired(now()));
     if (!table.isEmpty()) {
       expiry.within(EXPIRY_INTERVAL);
+    }
+  }
+
+  /** The count stays fixed during the loads, or sagas that keep finishing would prolong them. */
+  private void removeOldest(int count) {
+    if (count > 0
+        && loader.isLoaded(() -> table.prefetchOldest(count), () -> removeOldest(count))) {
+      table.removeOldest(count);
     }
   }
 
@@ -247,26 +258,37 @@ final class SagaLeader implements ServiceState {
   @Override
   public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     prefetchSaga(request, items);
+    // Even a transition may need the results, for the callers that await its saga.
+    sagaOf(request).ifPresent(id -> table.prefetchResults(id, items));
+    if (request instanceof SagaMessage.ListSagas list) {
+      table.prefetchList(list, items);
+    }
   }
 
   static void prefetchSaga(LeaderRequest<?> request, ItemPrefetcher items) {
+    sagaOf(request).ifPresent(id -> SagaTable.prefetch(id, items));
+  }
+
+  /** Returns the id of the one saga that a request concerns. */
+  private static Optional<String> sagaOf(LeaderRequest<?> request) {
     if (request instanceof SagaMessage.StartSaga start) {
-      SagaTable.prefetch(start.id(), items);
+      return Optional.of(start.id());
     } else if (request instanceof SagaMessage.FindSaga find) {
-      SagaTable.prefetch(find.id(), items);
+      return Optional.of(find.id());
     } else if (request instanceof SagaMessage.AwaitSaga await) {
-      SagaTable.prefetch(await.id(), items);
+      return Optional.of(await.id());
     } else if (request instanceof SagaMessage.SupplyPlan supply) {
-      SagaTable.prefetch(supply.ticket().id(), items);
+      return Optional.of(supply.ticket().id());
     } else if (request instanceof SagaMessage.BeginAction begin) {
-      SagaTable.prefetch(begin.ticket().id(), items);
+      return Optional.of(begin.ticket().id());
     } else if (request instanceof SagaMessage.ActionSucceeded success) {
-      SagaTable.prefetch(success.ticket().id(), items);
+      return Optional.of(success.ticket().id());
     } else if (request instanceof SagaMessage.ActionFailed failure) {
-      SagaTable.prefetch(failure.ticket().id(), items);
+      return Optional.of(failure.ticket().id());
     } else if (request instanceof SagaMessage.ResolveSaga resolve) {
-      SagaTable.prefetch(resolve.ticket().id(), items);
+      return Optional.of(resolve.ticket().id());
     }
+    return Optional.empty();
   }
 
   @Override

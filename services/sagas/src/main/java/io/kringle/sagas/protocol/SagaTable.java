@@ -137,6 +137,13 @@ final class SagaTable {
     items.item(payloadKey(id, INPUT));
   }
 
+  /** Names the results of a saga's steps, once its record is in memory. */
+  void prefetchResults(String id, ItemPrefetcher prefetcher) {
+    find(id)
+        .ifPresent(
+            saga -> saga.plan().forEach(step -> prefetcher.item(payloadKey(id, step.name()))));
+  }
+
   Optional<Bytes> input(String id) {
     return result(id, INPUT);
   }
@@ -146,16 +153,25 @@ final class SagaTable {
   }
 
   List<SagaRecord> list(SagaMessage.ListSagas request) {
-    List<SagaRecord> page = new ArrayList<>();
+    return listed(request).stream().flatMap(id -> find(id).stream()).toList();
+  }
+
+  /** Makes the dry run of {@link #list}. */
+  void prefetchList(SagaMessage.ListSagas request, ItemPrefetcher prefetcher) {
+    listed(request).forEach(id -> prefetcher.item(key(RECORD, id)));
+  }
+
+  private List<String> listed(SagaMessage.ListSagas request) {
+    List<String> ids = new ArrayList<>();
     for (Map.Entry<String, SagaState> saga : states.tailMap(request.after(), false).entrySet()) {
-      if (page.size() == request.limit()) {
+      if (ids.size() == request.limit()) {
         break;
       }
       if (request.states().contains(saga.getValue())) {
-        find(saga.getKey()).ifPresent(page::add);
+        ids.add(saga.getKey());
       }
     }
-    return page;
+    return ids;
   }
 
   /** Returns a batch that stores the input of a new saga. */
@@ -202,15 +218,32 @@ final class SagaTable {
     counts.merge(state, -1, Integer::sum);
   }
 
-  /** Removes one batch of the finished sagas that are too old or too many. */
-  void removeExpired(long now) {
+  /** Returns how many finished sagas are too old or too many, up to one batch. */
+  int expired(long now) {
+    int count = 0;
+    for (Finished oldest : finished) {
+      boolean isExpired =
+          finished.size() - count > config.maxRetained()
+              || now - oldest.at() >= config.retention().toMillis();
+      if (!isExpired || count == MAX_REMOVALS) {
+        break;
+      }
+      count++;
+    }
+    return count;
+  }
+
+  /** Makes the dry run of {@link #removeOldest}. */
+  void prefetchOldest(int count) {
+    finished.stream().limit(count).forEach(oldest -> find(oldest.id()));
+  }
+
+  /** Removes the sagas that finished first, as many of {@code count} as fit into one batch. */
+  void removeOldest(int count) {
     WriteBatch draft = items.batch();
     int removed = 0;
     for (Finished oldest : finished) {
-      boolean isExpired =
-          finished.size() - removed > config.maxRetained()
-              || now - oldest.at() >= config.retention().toMillis();
-      if (!isExpired || removed == MAX_REMOVALS || !draft.hasCapacity()) {
+      if (removed == count || !draft.hasCapacity()) {
         break;
       }
       draft.remove(key(RECORD, oldest.id()));

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
+import io.kringle.Schedule;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
+import io.kringle.TaskStatus;
 import io.kringle.testing.SimulatedMisses;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -101,6 +104,32 @@ final class ColdBacklogTest {
     restartCold();
 
     assertThat(get(queue().status()).waiting()).isEqualTo(200);
+  }
+
+  @Test
+  void tasksAreListed() {
+    enqueue(40, 100, number -> TaskOptions.DEFAULT);
+    work(40);
+    enqueue(200, 100, number -> TaskOptions.in("1h").lane("lane-" + number % 50));
+    restartCold();
+
+    List<TaskStatus> first = get(queue().list(TaskFilter.OPEN, "", 100));
+
+    assertThat(first).hasSize(100);
+    assertThat(get(queue().list(TaskFilter.OPEN, first.get(99).id(), 100))).hasSize(100);
+    assertThat(get(queue().list(TaskFilter.ENDED, "", 100))).hasSize(40);
+  }
+
+  @Test
+  void schedulesAreListedAndReplaced() {
+    get(queue().schedules().put("digest", Schedule.every("10s"), "1 "));
+    ring.run(Duration.ofSeconds(15));
+    get(queue().schedules().put("digest", Schedule.every("1h"), "1 "));
+    restartCold();
+
+    assertThat(get(queue().schedules().list())).hasSize(1);
+    ring.run(Duration.ofSeconds(30));
+    get(queue().schedules().put("digest", Schedule.every("2h"), "1 "));
   }
 
   private void enqueue(int count, int bytes, IntFunction<TaskOptions> options) {

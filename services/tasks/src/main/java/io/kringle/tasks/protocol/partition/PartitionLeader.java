@@ -195,6 +195,10 @@ public final class PartitionLeader implements ServiceState {
       partition.prefetchDrop(find.id());
     } else if (request instanceof QueueMessage.StartJob) {
       items.item(PartitionKeys.JOB);
+    } else if (request instanceof TaskMessage.ListTasks list) {
+      queries.prefetch(list);
+    } else {
+      schedules.prefetch(request);
     }
   }
 

@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -134,7 +135,7 @@ final class ScheduleRunner {
   /** Stops at a rejected change, as each try reads a body. The next tick continues. */
   void tick() {
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
-    if (!due.isEmpty() && !loader.isLoaded(() -> due.forEach(this::prefetch), () -> {})) {
+    if (!due.isEmpty() && !loader.isLoaded(() -> due.forEach(this::prefetchWithBody), () -> {})) {
       return;
     }
     held.clear();
@@ -150,9 +151,13 @@ final class ScheduleRunner {
     }
   }
 
-  private void prefetch(Entry due) {
-    partition.context.stored().get(bodyKey(due.item().name()));
-    partition.prefetchDrop(due.item().lastTask());
+  private void prefetchWithBody(Entry known) {
+    partition.context.stored().get(bodyKey(known.item().name()));
+    prefetchLastTask(known);
+  }
+
+  private void prefetchLastTask(Entry known) {
+    partition.prefetchDrop(known.item().lastTask());
   }
 
   /**
@@ -384,7 +389,22 @@ final class ScheduleRunner {
   }
 
   Result<ScheduleMessage.SchedulePage> list(ScheduleMessage.ListSchedules request) {
-    return page(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE));
+    return page(listed(request));
+  }
+
+  private Stream<Entry> listed(ScheduleMessage.ListSchedules request) {
+    return byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE);
+  }
+
+  /** Makes the dry run of a request, if it concerns schedules. */
+  void prefetch(LeaderRequest<?> request) {
+    if (request instanceof ScheduleMessage.PutSchedule put) {
+      Stream.ofNullable(byName.get(put.name())).forEach(this::prefetchWithBody);
+    } else if (request instanceof ScheduleMessage.FindSchedule find) {
+      Stream.ofNullable(byName.get(find.name())).forEach(this::prefetchLastTask);
+    } else if (request instanceof ScheduleMessage.ListSchedules list) {
+      listed(list).forEach(this::prefetchLastTask);
+    }
   }
 
   private Result<ScheduleMessage.SchedulePage> page(Stream<Entry> schedules) {

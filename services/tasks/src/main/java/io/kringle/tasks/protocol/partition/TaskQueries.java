@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Reports the status of the tasks in a queue partition, and why they are waiting. */
@@ -37,12 +38,23 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
 
   /** Lists tasks in key order. Returns none after a malformed id. */
   List<TaskMessage.TaskInfo> list(TaskMessage.ListTasks request) {
+    return list(request, this::open);
+  }
+
+  /** Makes the dry run of {@link #list}. It must not read the partition's clock, which may move. */
+  void prefetch(TaskMessage.ListTasks request) {
+    list(request, (position, task) -> info(task, TaskState.WAITING, 0, ""));
+  }
+
+  private List<TaskMessage.TaskInfo> list(
+      TaskMessage.ListTasks request,
+      BiFunction<String, TaskItem.OpenTask, TaskMessage.TaskInfo> describeOpen) {
     String after = request.after();
     if (!after.isEmpty() && !Partitions.isLocalId(after)) {
       return List.of();
     }
     return switch (request.kind()) {
-      case OPEN -> open(request);
+      case OPEN -> open(request, describeOpen);
       case ENDED ->
           page(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME, after, request)
               .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
@@ -55,14 +67,16 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
   }
 
   /** Lists the queued and running tasks, and then the followers in lanes. */
-  private List<TaskMessage.TaskInfo> open(TaskMessage.ListTasks request) {
+  private List<TaskMessage.TaskInfo> open(
+      TaskMessage.ListTasks request,
+      BiFunction<String, TaskItem.OpenTask, TaskMessage.TaskInfo> describe) {
     Optional<String> behind =
         partition.lanes.behind(request.after()).map(found -> found.key().substring(1));
     List<TaskMessage.TaskInfo> listed = new ArrayList<>();
     if (behind.isEmpty()) {
       String after = partition.positionOf(request.after()).orElse(request.after());
       page(TaskItem.OpenTask.class, PartitionKeys.TASK, after, request)
-          .map(found -> open(found.key().substring(1), found.item()).withoutBody())
+          .map(found -> describe.apply(found.key().substring(1), found.item()).withoutBody())
           .forEach(listed::add);
     }
     page(TaskItem.OpenTask.class, PartitionKeys.FOLLOWER, behind.orElse(""), request)
