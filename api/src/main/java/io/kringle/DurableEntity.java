@@ -13,9 +13,9 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>Each entity is linearizable. A command takes effect once, even if its node dies, and its
- * reply, messages and timers happen if and only if its state was committed. The state is the value
- * of a record below {@link EntityType#storePrefix}. Fields that the state's class does not declare
- * are preserved.
+ * reply, messages and timers happen if and only if its state was committed. The state is an entry
+ * of the map {@link EntityType#mapName}. Fields that the state's class does not declare are
+ * preserved.
  *
  * @param initialState the state of an entity that has stored none
  * @param <S> the state

@@ -23,7 +23,7 @@ public record EntityType<C, R>(String name, Class<C> commands, Class<R> replies)
   public static final int MAX_VALUE_BYTES = 256 * 1024;
 
   /** The prefix of the store's keys that hold the states of durable entities. */
-  public static final String STORE_PREFIX = ".entity/";
+  public static final String STORE_PREFIX = "entity.";
 
   /**
    * Validates the arguments.
@@ -42,11 +42,19 @@ public record EntityType<C, R>(String name, Class<C> commands, Class<R> replies)
   }
 
   /**
+   * Returns the name of the {@link KringleMap} that has the states of this type's durable entities,
+   * by their keys. Reading, scanning or watching it activates no entity.
+   */
+  public String mapName() {
+    return STORE_PREFIX + name;
+  }
+
+  /**
    * Returns the prefix of the keys under which the store has the states of this type's durable
    * entities. The entity's key follows it.
    */
   public String storePrefix() {
-    return STORE_PREFIX + name + '/';
+    return mapName() + '/';
   }
 
   /** Throws an {@link IllegalArgumentException} unless the text can name a type. */

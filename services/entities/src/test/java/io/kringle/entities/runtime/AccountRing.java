@@ -63,7 +63,7 @@ abstract class AccountRing {
 
   /** Reads a state through the store, which does not activate the entity. */
   Optional<Account> stored(int node, String key) {
-    return get(ring.node(node).store().map(Accounts.TYPE.storePrefix(), Account.class).get(key));
+    return get(ring.node(node).store().map(Accounts.TYPE.mapName(), Account.class).get(key));
   }
 
   long balance(int node, String key) {

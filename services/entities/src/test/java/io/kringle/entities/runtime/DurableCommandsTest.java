@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class DurableCommandsTest extends AccountRing {
-  private static final String RECORD = ".entity/account/ann";
+  private static final String RECORD = "entity.account/ann";
 
   private List<KringleFuture<Long>> deposit(int node, int from, int to) {
     return IntStream.rangeClosed(from, to)
@@ -195,7 +195,7 @@ final class DurableCommandsTest extends AccountRing {
             .findFirst()
             .orElseThrow();
     assertThat(metric(busiest, "active")).isEqualTo(50);
-    assertThat(get(ring.node(0).store().get(".entity/account/key-7")).version()).isZero();
+    assertThat(get(ring.node(0).store().get("entity.account/key-7")).version()).isZero();
     run(21);
     assertThat(metric(busiest, "active")).isZero();
   }

@@ -154,7 +154,7 @@ final class MessagesAndTimersTest extends AccountRing {
     get(account(0, "bob").tell(new Close()));
     assertThat(stored(0, "bob")).isEmpty();
     run(14 * 60);
-    assertThat(get(ring.node(0).store().get(".entity/account/bob")).version()).isZero();
+    assertThat(get(ring.node(0).store().get("entity.account/bob")).version()).isZero();
   }
 
   @Test
@@ -165,6 +165,6 @@ final class MessagesAndTimersTest extends AccountRing {
         .toList()
         .forEach(this::get);
     assertFails(
-        Kind.TOO_LARGE, ring.node(0).store().put(".entity/account/ann", new byte[890 * 1024]));
+        Kind.TOO_LARGE, ring.node(0).store().put("entity.account/ann", new byte[890 * 1024]));
   }
 }
