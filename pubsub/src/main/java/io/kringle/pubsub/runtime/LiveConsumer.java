@@ -116,6 +116,10 @@ abstract class LiveConsumer {
             .thenApply(ended -> null);
   }
 
+  final boolean isClosed() {
+    return closed;
+  }
+
   /** Calls the handler on its lane; {@code handled} learns whether it took the message. */
   final void handle(TopicOperations.Event event, Consumer<Boolean> handled) {
     if (closed) {

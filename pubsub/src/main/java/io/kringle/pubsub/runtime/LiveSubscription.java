@@ -151,10 +151,21 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
     };
   }
 
-  /** Completes when the handler has acknowledged the message. */
+  /**
+   * Completes when the handler has acknowledged the message. It never completes for a message that
+   * a closed subscription skips, or a durable position could pass that message.
+   */
   private CompletionStage<Void> deliver(TopicOperations.Event event) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    lane.execute(() -> handle(event, isTaken -> done.complete(null)));
+    lane.execute(
+        () ->
+            handle(
+                event,
+                isTaken -> {
+                  if (isTaken || !isClosed()) {
+                    done.complete(null);
+                  }
+                }));
     return done;
   }
 
