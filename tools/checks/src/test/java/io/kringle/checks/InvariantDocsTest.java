@@ -65,7 +65,8 @@ final class InvariantDocsTest {
         "docs/internals/topics.md",
         "docs/internals/tasks.md",
         "docs/internals/leases.md",
-        "docs/internals/caches.md"
+        "docs/internals/caches.md",
+        "docs/internals/entities.md"
       })
   void everyInvariantNamesExistingTests(String document) throws IOException {
     Map<String, String> sources = sources();

@@ -26,6 +26,7 @@ abstract class AccountRing {
 
   final Accounts accounts = new Accounts();
   SimulatedRing<Kringle> ring;
+  private boolean isAddingClient;
 
   @BeforeEach
   void startRing() {
@@ -38,7 +39,9 @@ abstract class AccountRing {
             .set("replication.tombstone-age", "1m")
             .beforeJoin(
                 node -> {
-                  node.entities().register(accounts.definition());
+                  if (!isAddingClient) {
+                    node.entities().register(accounts.definition());
+                  }
                 })
             .start();
     run(5);
@@ -47,6 +50,14 @@ abstract class AccountRing {
   @AfterEach
   void checkInvariants() {
     ring.close();
+  }
+
+  int addClient() {
+    isAddingClient = true;
+    int client = ring.addClient();
+    get(ring.joined(client));
+    isAddingClient = false;
+    return client;
   }
 
   void run(double seconds) {

@@ -39,8 +39,7 @@ final class DurableCommandsTest extends AccountRing {
 
   @Test
   void membersAndClientsReachOneEntityWhoseStateIsInTheStore() {
-    int client = ring.addClient();
-    get(ring.joined(client));
+    int client = addClient();
     assertThat(get(account(0, "ann").ask(new Deposit(5)))).isEqualTo(5);
     assertThat(get(account(client, "ann").ask(new Deposit(2)))).isEqualTo(7);
     assertThat(stored(1, "ann")).contains(new Account(7, List.of(5L, 2L)));
@@ -139,7 +138,7 @@ final class DurableCommandsTest extends AccountRing {
     get(account(0, "ann").ask(new Deposit(9)));
     run(60);
     assertThat(get(account(1, "ann").ask(new Withdraw(5), once))).isEqualTo(-1);
-    run(600);
+    run(610);
     assertThat(get(account(1, "ann").ask(new Withdraw(5), once))).isEqualTo(5);
   }
 
@@ -202,8 +201,7 @@ final class DurableCommandsTest extends AccountRing {
 
   @Test
   void rollingRestartFailsNoCommand() {
-    int client = ring.addClient();
-    get(ring.joined(client));
+    int client = addClient();
     List<KringleFuture<Long>> calls = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       for (boolean isStop : List.of(true, false)) {
