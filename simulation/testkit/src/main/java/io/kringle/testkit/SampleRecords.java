@@ -54,15 +54,21 @@ public final class SampleRecords {
     Class<?>[] types =
         Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
     List<String> refusals = new ArrayList<>();
-    for (Scalars scalars : CANDIDATES) {
-      Object[] values =
-          Arrays.stream(components).map(each -> value(each.getGenericType(), scalars)).toArray();
-      try {
-        Constructor<R> canonical = type.getDeclaredConstructor(types);
-        canonical.setAccessible(true);
-        return canonical.newInstance(values);
-      } catch (ReflectiveOperationException refused) {
-        refusals.add(Arrays.toString(values) + ": " + refused.getCause());
+    // If no candidate fits, one number may have to be less than the others: each is 0 in turn.
+    for (int zero = -1; zero < components.length; zero++) {
+      for (Scalars scalars : CANDIDATES) {
+        Object[] values =
+            Arrays.stream(components).map(each -> value(each.getGenericType(), scalars)).toArray();
+        if (zero >= 0 && types[zero] == long.class) {
+          values[zero] = 0L;
+        }
+        try {
+          Constructor<R> canonical = type.getDeclaredConstructor(types);
+          canonical.setAccessible(true);
+          return canonical.newInstance(values);
+        } catch (ReflectiveOperationException refused) {
+          refusals.add(Arrays.toString(values) + ": " + refused.getCause());
+        }
       }
     }
     throw new IllegalStateException(type + " of " + refusals);
