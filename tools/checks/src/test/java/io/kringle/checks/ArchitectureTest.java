@@ -41,7 +41,17 @@ final class ArchitectureTest {
           .importPackages("io.kringle");
 
   private static final List<String> FEATURES =
-      List.of("store", "pubsub", "calls", "tasks", "sagas", "leases", "caches", "peers", "blobs");
+      List.of(
+          "store",
+          "pubsub",
+          "calls",
+          "tasks",
+          "sagas",
+          "leases",
+          "caches",
+          "entities",
+          "peers",
+          "blobs");
 
   /**
    * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
@@ -104,6 +114,9 @@ final class ArchitectureTest {
             "node.spi"));
     layers.put(
         "caches", List.of("api", "auth", "http", "common", "ring", "replication", "node.spi"));
+    layers.put(
+        "entities",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
     layers.put("peers", List.of("api", "transport", "auth", "http", "common", "ring", "node.spi"));
     layers.put(
         "node",
@@ -134,8 +147,22 @@ final class ArchitectureTest {
     layers.put(
         "sim",
         allBut(
-            layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas", "caches", "peers", "blobs", "grpc", "webrtc"));
+            layers,
+            "auth",
+            "http",
+            "console",
+            "store",
+            "pubsub",
+            "calls",
+            "tasks",
+            "leases",
+            "sagas",
+            "caches",
+            "entities",
+            "peers",
+            "blobs",
+            "grpc",
+            "webrtc"));
     layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
         "cli",
@@ -143,7 +170,7 @@ final class ArchitectureTest {
     layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("bucket4j", List.of("api"));
-    layers.put("samples", List.of("api", "actors", "bucket4j"));
+    layers.put("samples", List.of("api", "actors", "bucket4j", "entities"));
     return layers;
   }
 

@@ -90,7 +90,7 @@ final class ActorActivation extends Activation {
     actor.stop();
   }
 
-  private void stopped(Optional<String> failure) {
+  private void stopped(Optional<Failure> failure) {
     boolean hasStarted =
         hasHandledAny || pending.stream().anyMatch(call -> call.isTaken.getAsBoolean());
     // Another activation would most likely fail in the same way.
@@ -98,8 +98,10 @@ final class ActorActivation extends Activation {
         hasStarted
             ? new Rejected(Failure.Kind.UNAVAILABLE, "its actor has stopped")
             : new Rejected(
-                Failure.Kind.REFUSED,
-                entity + " did not start: " + failure.orElse("its actor stopped at once"));
+                failure.map(Failure::kind).orElse(Failure.Kind.REFUSED),
+                entity
+                    + " did not start: "
+                    + failure.map(Failure::message).orElse("its actor stopped at once"));
     for (Pending call : pending) {
       call.respond.accept(
           call.isTaken.getAsBoolean() ? unknown("stopped before it had replied") : returned);

@@ -9,6 +9,8 @@ import io.kringle.entities.messages.EntityMessage.InDoubt;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Handlers;
 import io.kringle.replication.Records;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Id;
@@ -162,11 +164,19 @@ final class DurableActivation extends Activation {
     phase = Phase.READING;
     long now = millis() + clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
-    type.execute(
+    Runnable turn =
         () -> {
           Turn.Output output = new Turn(entity, type, before, now, firstId).run(input);
           host.inStep().accept(() -> commit(input, output));
-        });
+        };
+    type.execute(() -> Handlers.call(turn, thrown -> host.inStep().accept(() -> abort(thrown))));
+  }
+
+  /** The turn itself has failed, for example for lack of memory. */
+  private void abort(Throwable thrown) {
+    if (phase != Phase.ENDED) {
+      end(new Rejected(Failure.Kind.UNAVAILABLE, ApiFailures.reason(thrown)));
+    }
   }
 
   private void commit(Turn.Input input, Turn.Output output) {

@@ -2,6 +2,7 @@ package io.kringle.entities.protocol;
 
 import io.kringle.EntityType;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
@@ -49,9 +50,9 @@ public sealed interface HostedType {
      * Starts an actor, without running the application's code on this thread.
      *
      * @param stopped runs once, on any thread, after the actor's last message. It receives the
-     *     description of the exception that has stopped the actor, if any
+     *     reason if the actor could not start
      */
-    Actor spawn(String key, Consumer<Optional<String>> stopped);
+    Actor spawn(String key, Consumer<Optional<Failure>> stopped);
   }
 
   /** A running actor. No method blocks. */

@@ -17,7 +17,6 @@ import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.entities.protocol.HostedType;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -57,7 +56,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   }
 
   @Override
-  public HostedType.Actor spawn(String key, Consumer<Optional<String>> stopped) {
+  public HostedType.Actor spawn(String key, Consumer<Optional<Failure>> stopped) {
     Interceptor interceptor = new Interceptor(stopped);
     Behavior<M> inner = Behaviors.setup(context -> definition.behavior().apply(key));
     try {
@@ -67,7 +66,9 @@ final class ActorType<C, R, M> implements HostedType.Actors {
               "kringle-entity-" + NUMBERS.incrementAndGet(),
               Props.empty()));
     } catch (IllegalStateException terminating) {
-      stopped.accept(Optional.of("its actor system has terminated"));
+      // The application is probably stopping, so callers wait for the next owner.
+      stopped.accept(
+          Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, "its actor system has terminated")));
       return new Handle(system.ignoreRef());
     }
   }
@@ -114,15 +115,24 @@ final class ActorType<C, R, M> implements HostedType.Actors {
     public BooleanSupplier deliver(Command command, Duration timeout, Consumer<Outcome> done) {
       Pending call = new Pending(command, done);
       if (command.needsReply()) {
+        ask(call, timeout);
+      } else {
+        actor.tell(new Envelope(call, system.ignoreRef()));
+      }
+      return () -> call.isTaken;
+    }
+
+    private void ask(Pending call, Duration timeout) {
+      try {
         // Akka's stages run other dependents on the common pool.
         var unused =
             AskPattern.<Control, R>ask(
                     actor, replyTo -> new Envelope(call, replyTo), timeout, system.scheduler())
                 .whenCompleteAsync((reply, failure) -> replied(call, reply), Runnable::run);
-      } else {
-        actor.tell(new Envelope(call, system.ignoreRef()));
+      } catch (RuntimeException terminated) {
+        // The actor has stopped with its system, and the report of that returns the command.
+        call.isExpired = true;
       }
-      return () -> call.isTaken;
     }
 
     private void replied(Pending call, @Nullable R reply) {
@@ -148,10 +158,10 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   }
 
   private final class Interceptor extends BehaviorInterceptor<Control, M> {
-    private final Consumer<Optional<String>> stopped;
+    private final Consumer<Optional<Failure>> stopped;
     private boolean hasStopped;
 
-    Interceptor(Consumer<Optional<String>> stopped) {
+    Interceptor(Consumer<Optional<Failure>> stopped) {
       super(Control.class);
       this.stopped = stopped;
     }
@@ -166,7 +176,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         return started;
       } catch (Throwable thrown) {
         log.accept(thrown);
-        reportStop(Optional.of(ApiFailures.reason(thrown)));
+        reportStop(Optional.of(Payloads.failure(thrown)));
         return Behaviors.stopped();
       }
     }
@@ -221,7 +231,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       }
     }
 
-    private void reportStop(Optional<String> failure) {
+    private void reportStop(Optional<Failure> failure) {
       if (!hasStopped) {
         hasStopped = true;
         stopped.accept(failure);

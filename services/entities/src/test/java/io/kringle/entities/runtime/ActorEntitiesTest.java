@@ -188,6 +188,22 @@ final class ActorEntitiesTest {
   }
 
   @Test
+  void nodeOutlivesItsActorSystem() {
+    EntityType<String, String> type = EntityType.of("orphan", String.class, String.class);
+    ActorSystem<Void> brief = ActorSystem.create(Behaviors.empty(), "brief");
+    host.entities().register(ActorEntity.of(type, brief, ActorEntitiesTest::start, Request::new));
+    EntityRef<String, String> orphan = host.entities().of(type).ref("orphan");
+    orphan.ask("a").await();
+    brief.terminate();
+    Await.join(brief.getWhenTerminated());
+
+    assertThatExceptionOfType(KringleException.class)
+        .isThrownBy(() -> orphan.ask("b", CallOptions.timeout("300ms")).await())
+        .matches(failure -> Set.of(Kind.UNAVAILABLE, Kind.TIMEOUT).contains(failure.kind()));
+    assertThat(ref("survivor").ask("a").await()).isEqualTo("a");
+  }
+
+  @Test
   void actorRejectsAnIdempotencyKey() {
     assertFails(Kind.INVALID, ref("keyed").ask("a", CallOptions.timeout("5s").idempotencyKey("k")));
   }
