@@ -103,6 +103,19 @@ class SamplesTest {
   }
 
   @Test
+  void shoppingCartSamplePrintsExpectedOutput() throws Exception {
+    String cart = "Cart[items=[kringle, coffee]]";
+
+    assertThat(linesOf(ShoppingCart::main)).containsExactly(cart, cart, cart);
+  }
+
+  @Test
+  void chatRoomSamplePrintsExpectedOutput() throws Exception {
+    assertThat(linesOf(ChatRoom::main))
+        .containsExactly("bakers #1: hello", "bakers #2: anyone here?", "millers #1: hello");
+  }
+
+  @Test
   void prefixScansSamplePrintsExpectedOutput() throws Exception {
     List<String> lines = linesOf(PrefixScans::main);
 
