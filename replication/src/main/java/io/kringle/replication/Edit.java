@@ -76,7 +76,7 @@ public sealed interface Edit {
    * {@link WriteOutcome.Settled}.
    */
   record Settle(long transaction, Step step) implements Edit {
-    /** What happens to the intent. */
+    /** The action to take on the intent. */
     public enum Step {
       /** Marks the intent of a primary as committed. */
       COMMIT,

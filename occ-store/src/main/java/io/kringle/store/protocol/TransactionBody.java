@@ -29,7 +29,7 @@ public interface TransactionBody<T> {
   }
 
   /**
-   * What a run has decided. It counts only if the reads of the run are valid.
+   * The writes and the result of a run. They count only if the reads of the run are valid.
    *
    * @param writes valid, and with distinct keys; empty if the result is a failure
    */

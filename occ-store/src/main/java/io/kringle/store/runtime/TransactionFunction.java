@@ -27,7 +27,7 @@ final class TransactionFunction<T> {
   private final CallQueue calls;
   private final long token;
 
-  /** What the latest run has thrown, by the failure that stands for it. */
+  /** The latest exception of the function, keyed by the failure that reports it. */
   private volatile Optional<Map.Entry<Failure, Throwable>> thrown = Optional.empty();
 
   TransactionFunction(Function<Transaction, T> function, CallQueue calls, long token) {

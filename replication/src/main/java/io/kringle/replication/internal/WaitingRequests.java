@@ -19,10 +19,10 @@ import java.util.Objects;
 public final class WaitingRequests {
   static final long MAX_BYTES = 16 << 20;
 
-  /** What an ordered request counts for besides its content. */
+  /** The bytes charged for an ordered request, in addition to its content. */
   static final int ORDERED_BYTES = 1_024;
 
-  /** What an unordered request counts for besides its content: it may queue many loads. */
+  /** The same for an unordered request, which may queue many loads. */
   static final int UNORDERED_BYTES = 32 * 1_024;
 
   private final ArcStorage storage;

@@ -43,7 +43,7 @@ final class EventLoopWatchdog {
   private static final long IDLE = 0;
 
   /**
-   * How long a loop counts as starved without another look at its stack. Each look stops all
+   * How long a loop counts as starved before its stack is sampled again. Each sample stops all
    * threads of the JVM, which makes an overloaded machine slower still.
    */
   private static final long STARVED_NANOS = Duration.ofSeconds(10).toNanos();

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * writes go first. Turns only delay or reject requests, so correctness does not depend on them.
  */
 final class TransactionTurns {
-  /** Beyond this number, a transaction proceeds without a turn. */
+  /** Limits the keys to 8 MiB. Beyond this number, a transaction proceeds without a turn. */
   private static final int MAX_TURNS = 8_192;
 
   private final World world;

@@ -51,7 +51,7 @@ final class AtomicCommit {
   }
 
   /**
-   * What to commit.
+   * The writes to commit, and the reads to validate.
    *
    * @param writes at least one; each requires the version that was read, if any
    */

@@ -32,7 +32,7 @@ final class WatchRanges {
   /** The ranges that have not caught up yet. */
   private final Set<WatchRange> unconfirmed = new LinkedHashSet<>();
 
-  /** What a range without an index polls with. The leader then goes by the time. */
+  /** The index sent in the poll of a range that has none yet. The leader then uses the time. */
   private final long noIndex;
 
   WatchRanges(List<Arc> parts, boolean fromNow) {

@@ -12,7 +12,7 @@ import java.util.List;
 record ListTransaction(List<Step> steps, Outcome outcome, long invoked, long completed) {
   static final long NEVER = Long.MAX_VALUE;
 
-  /** What the caller was told. */
+  /** The outcome as reported to the caller. */
   enum Outcome {
     COMMITTED,
     FAILED,
