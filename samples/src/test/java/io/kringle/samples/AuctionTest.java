@@ -23,38 +23,46 @@ class AuctionTest {
   void theHighestBidderGetsTheLotAlthoughItsNodesCrash() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(5).seed(1).beforeJoin(Auction::register).start()) {
-      int client = ring.addClient();
-      ring.joined(client).await();
-      Kringle node = ring.node(client);
-      EntityRef<Command, Lot> lot = node.entities().of(Auction.TYPE).ref("vase");
-      lot.tell(new Open(Duration.ofMinutes(1))).await();
-      lot.tell(new Bid("ann", 10)).await();
+      lot(ring).tell(new Open(Duration.ofMinutes(1))).await();
+      lot(ring).tell(new Bid("ann", 10)).await();
 
-      ring.crash(host(ring, node));
-      assertThat(lot.ask(new Bid("eve", 9)).await().highest()).contains(new Bid("ann", 10));
-      lot.tell(new Bid("bob", 12)).await();
+      ring.crash(host(ring));
+      assertThat(lot(ring).ask(new Bid("eve", 9)).await().highest()).contains(new Bid("ann", 10));
+      lot(ring).tell(new Bid("bob", 12)).await();
       ring.run(Duration.ofSeconds(45));
-      assertThat(cart(node, "bob")).isEmpty();
+      assertThat(cart(ring, "bob")).isEmpty();
 
-      ring.crash(host(ring, node));
+      ring.crash(host(ring));
       ring.run(Duration.ofSeconds(30));
-      assertThat(cart(node, "bob")).contains(new Cart(List.of("vase")));
-      assertThat(cart(node, "ann")).isEmpty();
-      assertThat(lot.ask(new Bid("ann", 20)).await())
+      assertThat(cart(ring, "bob")).contains(new Cart(List.of("vase")));
+      assertThat(cart(ring, "ann")).isEmpty();
+      assertThat(lot(ring).ask(new Bid("ann", 20)).await())
           .isEqualTo(new Lot(Phase.CLOSED, Optional.of(new Bid("bob", 12))));
     }
   }
 
-  private static int host(SimulatedRing<Kringle> ring, Kringle node) {
+  private static Kringle survivor(SimulatedRing<Kringle> ring) {
+    return ring.node(IntStream.range(0, ring.size()).filter(ring::isUp).findFirst().orElseThrow());
+  }
+
+  private static EntityRef<Command, Lot> lot(SimulatedRing<Kringle> ring) {
+    return survivor(ring).entities().of(Auction.TYPE).ref("vase");
+  }
+
+  private static int host(SimulatedRing<Kringle> ring) {
     String record = Auction.TYPE.storePrefix() + "vase";
-    String leader = node.locate(record).await().replica().leader().orElseThrow();
+    String leader = survivor(ring).locate(record).await().replica().leader().orElseThrow();
     return IntStream.range(0, ring.size())
         .filter(index -> ring.isUp(index) && ring.node(index).id().equals(leader))
         .findFirst()
         .orElseThrow();
   }
 
-  private static Optional<Cart> cart(Kringle node, String customer) {
-    return node.store().map(ShoppingCart.TYPE.mapName(), Cart.class).get(customer).await();
+  private static Optional<Cart> cart(SimulatedRing<Kringle> ring, String customer) {
+    return survivor(ring)
+        .store()
+        .map(ShoppingCart.TYPE.mapName(), Cart.class)
+        .get(customer)
+        .await();
   }
 }
