@@ -107,10 +107,18 @@ public final class NodeStack implements ProtocolStack {
       StackConfig config,
       ArcStorage storage,
       RememberedPeers remembered) {
-    this(world, codec, self, config, storage, remembered, UnaryOperator.identity());
+    this(
+        world,
+        codec,
+        self,
+        config,
+        storage,
+        remembered,
+        UnaryOperator.identity(),
+        UnaryOperator.identity());
   }
 
-  /** Creates the layers with a wrapper around the item collections, for fault injection. */
+  /** Creates the layers with wrappers around the data that features use, for fault injection. */
   public NodeStack(
       World network,
       Codec codec,
@@ -118,7 +126,8 @@ public final class NodeStack implements ProtocolStack {
       StackConfig config,
       ArcStorage storage,
       RememberedPeers remembered,
-      UnaryOperator<ItemCollections> between) {
+      UnaryOperator<ItemCollections> between,
+      UnaryOperator<Records> aroundRecords) {
     gate = new ClientGate(network, codec);
     ring =
         self.isClient()
@@ -138,10 +147,11 @@ public final class NodeStack implements ProtocolStack {
     services =
         new ServiceHost(
             world, codec, ring, between.apply(replication.collections()), identities(self, config));
+    Records records = aroundRecords.apply(records());
     Ledgers ledgers = replication.ledgers();
     LayerContext context =
         new LayerContext(
-            world, codec, ring, routing(), records(), ledgers, services, config.features(), nat);
+            world, codec, ring, routing(), records, ledgers, services, config.features(), nat);
     layers = new Layers(Features.all().stream().map(feature -> feature.layer(context)).toList());
     if (ring instanceof Ring member) {
       member.nextHopFinder(router::towards);

@@ -2,6 +2,7 @@ package io.kringle.sim;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Records;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -39,6 +40,11 @@ public interface WorldFilter extends StackFilter {
       @Override
       public ItemCollections around(World world, ItemCollections collections) {
         return above.around(world, below.apply(world, collections));
+      }
+
+      @Override
+      public Records around(World world, Records records) {
+        return above.around(world, records);
       }
     };
   }

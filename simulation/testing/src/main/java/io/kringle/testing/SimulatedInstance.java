@@ -106,7 +106,8 @@ final class SimulatedInstance {
                       StackConfig.of(config),
                       records,
                       directory.memory().peers(),
-                      collections -> filter.around(world, collections));
+                      collections -> filter.around(world, collections),
+                      keyed -> filter.around(world, keyed));
               assembled.complete(started -> new Parts(started, world, records, stack));
               return log.watching(stack);
             });

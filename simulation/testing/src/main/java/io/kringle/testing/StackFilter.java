@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Records;
 import io.kringle.ring.World;
 
 /**
@@ -20,5 +21,10 @@ public interface StackFilter {
   /** Returns the replicated collections that the features of a node use. */
   default ItemCollections around(World world, ItemCollections collections) {
     return collections;
+  }
+
+  /** Returns the key-value records that the features of a node use. */
+  default Records around(World world, Records records) {
+    return records;
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.sim.workload.Workload;
 import io.kringle.workloads.blobs.BlobsActivity;
 import io.kringle.workloads.blobs.BlobsWorkload;
 import io.kringle.workloads.caches.CachesActivity;
+import io.kringle.workloads.entities.EntitiesActivity;
 import io.kringle.workloads.leases.LeasesActivity;
 import io.kringle.workloads.leases.LeasesRun;
 import io.kringle.workloads.pubsub.TopicsActivity;
@@ -35,7 +36,8 @@ public final class Workloads {
           StoreActivity.PROVIDER,
           SagasActivity.PROVIDER,
           TasksActivity.PROVIDER,
-          BankActivity.PROVIDER);
+          BankActivity.PROVIDER,
+          EntitiesActivity.PROVIDER);
 
   /** The subcommands of {@code kringle sim}, ordered by name. */
   public static final List<Workload> ALL =

@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.sim.RunContext;
 import java.time.Duration;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -13,15 +14,29 @@ import java.util.function.Consumer;
 /** The state that the activities and the operator of one lifecycle simulation share. */
 public final class LifecycleContext extends RunContext {
 
+  private static final double NEEDS_CUTS = 0.8;
+
   /** The number of members from each time on. */
   private final NavigableMap<Long, Integer> sizes = new TreeMap<>();
 
   private long faultEndNanos;
   private boolean isNetworkUnreliable;
 
+  /** Drawn on first use. */
+  private Optional<Boolean> mayNeedCuts = Optional.empty();
+
   LifecycleContext(RunContext run) {
     super(run.simulation(), run.codec(), run.filter());
     sizes.put(Long.MIN_VALUE, 0);
+  }
+
+  /**
+   * Returns whether this run may use transactions and durable entities. The other runs cover the
+   * backups that copy each arc on its own.
+   */
+  public boolean mayNeedCuts() {
+    mayNeedCuts = mayNeedCuts.or(() -> Optional.of(random().chance(NEEDS_CUTS)));
+    return mayNeedCuts.orElseThrow();
   }
 
   /** Returns whether two processes run, and the network connects them. */

@@ -35,7 +35,7 @@ public final class StackNode implements NodeUnderTest {
   private final ArcStorage storage;
   private final World world;
 
-  /** Creates a node that is in no ring. The filter wraps its item collections. */
+  /** Creates a node that is in no ring. The filter wraps its item collections and records. */
   public StackNode(
       World world,
       Codec codec,
@@ -54,7 +54,8 @@ public final class StackNode implements NodeUnderTest {
             config,
             storage,
             remembered,
-            collections -> filter.around(world, collections));
+            collections -> filter.around(world, collections),
+            records -> filter.around(world, records));
   }
 
   /** Returns the layer of a feature. */

@@ -29,9 +29,6 @@ public final class BankActivity implements Activity {
       IntStream.range(0, 8).mapToObj(i -> "account/" + i).toList();
   private static final int MAX_AMOUNT = 1_000;
 
-  /** The other runs cover the backups of a ring that has never used transactions. */
-  private static final double USES_TRANSACTIONS = 0.8;
-
   public static final Provider PROVIDER = new Provider(FIGURE, BankActivity::new);
 
   private final LifecycleContext context;
@@ -43,7 +40,7 @@ public final class BankActivity implements Activity {
   private BankActivity(LifecycleContext context) {
     this.context = context;
     receipts = new Acknowledged(context, "transfers have no receipt");
-    isOpen = context.random().chance(USES_TRANSACTIONS);
+    isOpen = context.mayNeedCuts();
   }
 
   @Override

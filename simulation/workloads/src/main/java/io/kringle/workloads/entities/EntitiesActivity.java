@@ -1,0 +1,231 @@
+package io.kringle.workloads.entities;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleMap;
+import io.kringle.sim.Figure;
+import io.kringle.sim.lifecycle.Activity;
+import io.kringle.sim.lifecycle.Application;
+import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.testkit.history.Linearizability;
+import io.kringle.testkit.history.Operation;
+import io.kringle.workloads.entities.JournalChecker.Sent;
+import io.kringle.workloads.entities.Journals.Command;
+import io.kringle.workloads.entities.Journals.Journal;
+import io.kringle.workloads.entities.Journals.Tail;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Sends bursts of commands to durable {@link Journals} in a lifecycle simulation. Accounts transfer
+ * money and start timers. Registers are only appended to and read, and must be linearizable, with
+ * their size as the version.
+ */
+public final class EntitiesActivity implements Activity {
+  private static final Figure FIGURE = Figure.total("commands", "acknowledged entity commands");
+  private static final int ACCOUNTS = 5;
+  private static final int REGISTERS = 2;
+  private static final int MAX_BURST = 3;
+  private static final int MAX_AMOUNT = 1_000;
+  private static final int MAX_DELAY_MILLIS = 20_000;
+  private static final int MAX_STEPS = 500_000;
+
+  /** The share of a delay that passes even on the fastest clock. */
+  private static final double DRIFT = 0.975;
+
+  public static final Provider PROVIDER = new Provider(FIGURE, EntitiesActivity::new);
+
+  private final LifecycleContext context;
+  private final JournalChecker checker = new JournalChecker();
+  private final List<Operation> history = new ArrayList<>();
+  private final Set<String> keys = new TreeSet<>();
+  private final Map<String, Journal> audited = new TreeMap<>();
+  private final boolean isOpen;
+  private int bursts;
+
+  /** Part of the names of the registers, because a restore takes them back in time. */
+  private int restores;
+
+  private EntitiesActivity(LifecycleContext context) {
+    this.context = context;
+    isOpen = context.mayNeedCuts();
+  }
+
+  /** About every second burst activates its entity. */
+  @Override
+  public Map<String, Object> settings() {
+    return Collections.singletonMap("entities.idle-timeout", "5s");
+  }
+
+  @Override
+  public void install(Application node) {
+    if (!node.isClient()) {
+      var unused = node.kringle().entities().register(new Journals(context).definition());
+    }
+  }
+
+  @Override
+  public void act(Application node) {
+    if (!isOpen) {
+      return;
+    }
+    bursts++;
+    boolean isAccount = context.random().chance(0.4);
+    String key =
+        isAccount
+            ? account()
+            : "register/%d/%d".formatted(restores, context.random().between(1, REGISTERS));
+    keys.add(key);
+    for (int i = context.random().between(1, MAX_BURST); i > 0; i--) {
+      int choice = context.random().between(0, 9);
+      if (isAccount && choice < 7) {
+        transfer(node, key);
+      } else if (isAccount) {
+        schedule(node, key);
+      } else if (choice < 5) {
+        read(node, key);
+      } else {
+        append(node, key, choice < 9);
+      }
+    }
+  }
+
+  private String account() {
+    String key = "account/" + context.random().between(1, ACCOUNTS);
+    keys.add(key);
+    return key;
+  }
+
+  private void transfer(Application node, String key) {
+    Sent sent = checker.add(key, bursts);
+    sent.hasSequel = true;
+    sent.isTransfer = true;
+    int amount = context.random().between(1, MAX_AMOUNT);
+    track(sent, ask(node, key, new Journals.Transfer(sent.id, account(), amount)));
+  }
+
+  private void schedule(Application node, String key) {
+    Sent sent = checker.add(key, bursts);
+    sent.hasSequel = true;
+    int millis = context.random().between(0, MAX_DELAY_MILLIS);
+    long earliest = context.now() + Duration.ofMillis((long) (DRIFT * millis)).toNanos();
+    Journals.Fire fire = new Journals.Fire(sent.id, earliest);
+    track(sent, ask(node, key, new Journals.Schedule(sent.id, millis, fire)));
+  }
+
+  private void append(Application node, String key, boolean hasReply) {
+    Sent sent = checker.add(key, bursts);
+    KringleFuture<Tail> reply =
+        ask(node, key, hasReply ? new Journals.Append(sent.id, 0) : new Journals.Mute(sent.id));
+    track(sent, reply);
+    Operation.Call write = new Operation.Write(value(sent.id), new Operation.Always());
+    record(key, write, reply, tail -> new Operation.Written(tail.size()));
+  }
+
+  private void read(Application node, String key) {
+    record(
+        key,
+        new Operation.Get(),
+        ask(node, key, new Journals.Read()),
+        tail -> new Operation.Read(tail.size(), value(tail.last())));
+  }
+
+  private static Optional<String> value(long entry) {
+    return entry == 0 ? Optional.empty() : Optional.of(Long.toString(entry));
+  }
+
+  private static KringleFuture<Tail> ask(Application node, String key, Command command) {
+    return node.kringle().entities().of(Journals.TYPE).ref(key).ask(command);
+  }
+
+  private void track(Sent sent, KringleFuture<Tail> reply) {
+    context.onOutcome(
+        reply,
+        tail -> {
+          sent.acknowledgedNanos = context.now();
+          context.count(FIGURE);
+        },
+        failure -> sent.isRejected = hadNoEffect(failure));
+  }
+
+  private static boolean hadNoEffect(KringleException failure) {
+    return switch (failure.kind()) {
+      case OVERLOADED, UNAVAILABLE, REFUSED -> true;
+      default -> false;
+    };
+  }
+
+  private void record(
+      String key,
+      Operation.Call call,
+      KringleFuture<Tail> reply,
+      Function<Tail, Operation.Outcome> outcome) {
+    int index = history.size();
+    long began = context.now();
+    Function<Operation.Outcome, Operation> ended =
+        result -> new Operation(index, key, call, result, began, context.now());
+    history.add(ended.apply(new Operation.Unknown()));
+    context.onOutcome(
+        reply,
+        tail -> history.set(index, ended.apply(outcome.apply(tail))),
+        failure -> {
+          if (hadNoEffect(failure)) {
+            history.set(index, ended.apply(new Operation.Failed()));
+          }
+        });
+  }
+
+  @Override
+  public void ringDestroyed(long backupNanos) {
+    checker.keepUntil(backupNanos);
+    restores++;
+  }
+
+  /** Reads through the store, so that only their alarms can wake the entities. */
+  @Override
+  public Optional<String> audit(Application node) {
+    KringleMap<Journal> states = node.kringle().store().map(Journals.TYPE.mapName(), Journal.class);
+    for (String key : keys) {
+      context.onSuccess(states.get(key), state -> audited.put(key, state.orElse(Journals.EMPTY)));
+    }
+    if (audited.size() < keys.size()) {
+      return Optional.of("the states of entities cannot be read");
+    }
+    checker.violation(audited).ifPresent(context::fail);
+    Optional<String> pending = checker.pending(audited);
+    if (pending.isEmpty() && context.violation().isEmpty()) {
+      checkTotal();
+      checkRegisters();
+    }
+    return pending;
+  }
+
+  private void checkTotal() {
+    long total = audited.values().stream().mapToLong(Journal::balance).sum();
+    if (total != 0) {
+      context.fail("the balances of the entities add up to %d instead of 0".formatted(total));
+    }
+  }
+
+  private void checkRegisters() {
+    Linearizability.Verdict verdict =
+        new Linearizability(MAX_STEPS, Linearizability.Counting.STEP_BY_STEP).check(history);
+    if (verdict instanceof Linearizability.Broken broken) {
+      List<Operation> left = new ArrayList<>(broken.operations());
+      left.removeAll(broken.reached());
+      context.fail(
+          "the entity '%s' is not linearizable: after %d operations, none of %s can come next"
+              .formatted(broken.key(), broken.reached().size(), left.stream().limit(3).toList()));
+    } else if (verdict instanceof Linearizability.Undecided undecided) {
+      context.fail("the history of the entity '%s' is not decided".formatted(undecided.key()));
+    }
+  }
+}
