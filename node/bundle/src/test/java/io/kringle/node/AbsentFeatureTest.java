@@ -33,6 +33,7 @@ public final class AbsentFeatureTest {
                   switch (feature) {
                     case "blobs" -> node::blobs;
                     case "caches" -> node::caches;
+                    case "entities" -> node::entities;
                     case "tasks" -> node::tasks;
                     default -> node::sagas;
                   })
@@ -50,7 +51,7 @@ public final class AbsentFeatureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sagas", "sagas tasks blobs caches"})
+  @ValueSource(strings = {"sagas", "sagas tasks blobs caches entities"})
   @Tag("long")
   void remainingFeaturesWorkWhenFeatureModuleIsMissing(String features)
       throws IOException, InterruptedException {

@@ -2,6 +2,8 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
@@ -68,11 +70,18 @@ class MessageFuzzTest {
     Await.await().until(() -> nodes.stream().allMatch(node -> ringOf(node).size() == 3));
   }
 
-  /** So that messages about topics, groups and services find some. */
+  /** So that messages about topics, groups, services and entities find some. */
   private void useTopics() {
     for (Kringle node : nodes) {
       Await.join(node.topics().subscribe("topic", delivery -> {}));
       Await.join(node.topics().join("topic", "group", delivery -> {}, GroupOptions.DEFAULT));
+      node.entities()
+          .register(
+              DurableEntity.of(
+                  EntityType.of("topic", String.class, String.class),
+                  String.class,
+                  "",
+                  (last, next, effect) -> effect.persist(next).reply(last)));
     }
     Await.join(nodes.get(1).topics().publish("topic", "before"));
   }

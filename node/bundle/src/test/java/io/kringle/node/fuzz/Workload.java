@@ -2,6 +2,10 @@ package io.kringle.node.fuzz;
 
 import io.kringle.CacheOptions;
 import io.kringle.CallOptions;
+import io.kringle.DurableEntity;
+import io.kringle.EntityEffect;
+import io.kringle.EntityRef;
+import io.kringle.EntityType;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
@@ -66,6 +70,7 @@ record Workload(String name) {
     node.singletons().run(name, 2, slot -> () -> {});
     if (!isClient) {
       service(node).deduplicated(TIME).handle(request -> request);
+      node.entities().register(DurableEntity.of(entityType(""), String.class, "", this::handle));
     }
     SubscribeOptions options =
         isClient ? SubscribeOptions.DEFAULT.durable(name) : SubscribeOptions.DEFAULT;
@@ -73,6 +78,19 @@ record Workload(String name) {
         node.topics().subscribe(name, new Acceptor(), options),
         node.topics().join(name, name, message -> {}, GroupOptions.DEFAULT),
         node.store().watchPrefix(name, change -> {}));
+  }
+
+  /** Leaves a cursor, a timer and an undeliverable message in the attachments. */
+  private EntityEffect<String, String, String> handle(
+      String last, String command, EntityEffect<String, String, String> effect) {
+    EntityEffect<String, String, String> stored = effect.persist(command).reply(last);
+    return command.equals("spreads")
+        ? stored
+            .send(entityType(""), "receiver", "message")
+            .send(entityType("-undefined"), "receiver", "message")
+            .startTimer("soon", Duration.ofMillis(300), "timer")
+            .startTimer("later", TIME, "timer")
+        : stored;
   }
 
   private static CompletionStage<Optional<?>> outcome(String input) {
@@ -131,6 +149,9 @@ record Workload(String name) {
             .add("resource")
             .thenCompose(done -> leases.pool(name + "/pool").tryAcquire(TIME)));
     all.addAll(caches(node));
+    EntityRef<String, String> entity = node.entities().of(entityType("")).ref(name);
+    all.add(entity.ask("spreads"));
+    all.add(entity.tell("once", CallOptions.timeout(TIME).idempotencyKey(name)));
     return all;
   }
 
@@ -195,6 +216,10 @@ record Workload(String name) {
 
   private KringleCache<String> cache(Kringle node) {
     return node.caches().cache(name, String.class, CacheOptions.DEFAULT.withMaxBytes(1 << 20));
+  }
+
+  private EntityType<String, String> entityType(String suffix) {
+    return EntityType.of(name + suffix, String.class, String.class);
   }
 
   private KringleSaga<String> saga(Kringle node) {

@@ -30,6 +30,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.node.permissions.GuardedRing.Liar;
@@ -44,7 +46,9 @@ import io.kringle.pubsub.protocol.durable.DurableEntry;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.replication.Edit;
 import io.kringle.replication.LedgerName;
+import io.kringle.replication.Records;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.Cell;
@@ -304,6 +308,36 @@ class LyingClientTest {
                 .caches())
         .isEmpty();
     assertThat(ring.get(secret.get("key"))).contains("value");
+  }
+
+  @Test
+  void noTokenReadsOrWritesAnAttachmentOrSpeaksForAnEntity() {
+    EntityId entity = new EntityId(OWN, "key");
+    ring.get(member.entities().of(EntityOperations.register(member, OWN)).ref("key").tell("kept"));
+    Liar liar = ring.liar(grant(ADMIN, ""));
+    Write attach = Write.of(entity.recordKey(), new Edit.Attach(Bytes.EMPTY, Optional.empty()));
+    RecordMessage.WriteRequest write =
+        new RecordMessage.WriteRequest(new OpId(1, 1), attach, 0, 0, Optional.empty());
+
+    for (Message lie :
+        List.of(
+            write,
+            new RecordMessage.ReadAttached(entity.recordKey(), Records.Parts.ATTACHMENT),
+            new EntityMessage.Wake(entity),
+            new EntityMessage.Notify(entity, new EntityId("secret", "key")))) {
+      assertFails(Failure.Kind.REFUSED, liar.ask(lie));
+    }
+    assertThat(ring.get(member.store().get(entity.recordKey())).isPresent()).isTrue();
+  }
+
+  @Test
+  void theKeyOfAnEntityGrantsNothing() {
+    EntityOperations.register(member, "secret");
+    EntityMessage.Command command = new EntityMessage.Command(Bytes.EMPTY, true, "");
+    Message invoke =
+        new EntityMessage.Invoke(new EntityId("secret", OWN), command, 1, 1, 0, 1, false, 1_000);
+
+    assertDenied(ring.liar(grant(ADMIN, OWN)).ask(invoke));
   }
 
   private static int shardOf(String lease) {

@@ -55,6 +55,7 @@ final class Operations {
     new NamedOperations(table).add();
     new LeaseOperations(table).add();
     new CacheOperations(table).add();
+    new EntityOperations(table).add();
     return table.rows;
   }
 

@@ -49,12 +49,12 @@ class PermissionMatrixTest {
       Kringle.recover Kringle.recoverGap Kringle.deleteCollection
       KringleMembers.self KringleRing.idOf KringleRing.arc KringleRing.listen
       KringleStore.onLoop KringleStore.map KringleMap.name
-      KringleTopics.onLoop KringleTopics.deadLetterTopic
+      KringleTopics.onLoop KringleTopics.deadLetterTopic KringleTopic.decode
       KringleBroadcasts.onLoop KringleBroadcasts.listen
       KringleServices.onLoop KringleService.handle KringleService.handleAsync
       KringleService.deduplicated KringleService.idempotent KringleService.needs
       KringleService.anywhere KringleQueue.needs KringlePool.name
-      KringleCache.name KringleCache.stats
+      KringleCache.name KringleCache.stats KringleEntities.register
       KringlePeers.onMessage KringlePeers.onRequest KringlePeers.remember KringlePeers.forget
       KringlePeers.list KringleBlobs.put KringleBlobs.read
       """;
