@@ -1,5 +1,7 @@
 package io.kringle;
 
+import java.util.List;
+
 /**
  * Runs one actor for each key, on the member that owns the key. Thread-safe.
  *
@@ -28,4 +30,12 @@ public interface KringleEntities {
    * @throws KringleException of kind {@code INVALID} on a client
    */
   Registration register(EntityDefinition<?, ?> definition);
+
+  /**
+   * Describes the registered types, in the order of their names, by asking every member for its
+   * first 200. In a ring of more than 100 members, the result may be as old as the {@linkplain
+   * MemberList#pollInterval poll interval}. Fails with {@code UNAVAILABLE} if not all members could
+   * be asked. A client sees only the types that its token may monitor.
+   */
+  KringleFuture<List<EntityTypeStatus>> list();
 }

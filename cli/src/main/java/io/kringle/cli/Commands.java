@@ -6,6 +6,7 @@ import io.kringle.cli.blobs.BlobCommand;
 import io.kringle.cli.caches.CacheCommand;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
+import io.kringle.cli.entities.EntityCommand;
 import io.kringle.cli.leases.LeaseCommand;
 import io.kringle.cli.leases.PoolCommand;
 import io.kringle.cli.leases.SingletonCommand;
@@ -77,6 +78,7 @@ final class Commands {
           method(TopicCommands.class, "flood"),
           method(CallCommands.class, "call"),
           method(CallCommands.class, "serve"),
+          EntityCommand.class,
           TaskCommand.class,
           QueueCommand.class,
           ScheduleCommand.class,

@@ -86,6 +86,7 @@ class MainTest {
             "anycast",
             "call",
             "serve",
+            "entity",
             "task",
             "queue",
             "schedule",

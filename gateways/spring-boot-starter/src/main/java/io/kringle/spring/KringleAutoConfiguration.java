@@ -1,6 +1,7 @@
 package io.kringle.spring;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.EntityDefinition;
 import io.kringle.JacksonCodec;
 import io.kringle.Kringle;
 import io.kringle.node.process.NodeBuilder;
@@ -36,6 +37,7 @@ public final class KringleAutoConfiguration {
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObjectMapper> mapper,
       ObjectProvider<KringleBuilderCustomizer> customizers,
+      ObjectProvider<EntityDefinition<?, ?>> entities,
       ObjectProvider<KringleHandlers> handlers) {
     // System properties are one of Spring's sources, so the builder must not reject them.
     NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
@@ -44,7 +46,7 @@ public final class KringleAutoConfiguration {
     meters.ifUnique(builder::meterRegistry);
     mapper.ifUnique(own -> builder.codec(JacksonCodec.of(ExactTimesMapper.of(own))));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return new NodeLifecycle(builder, handlers, executors);
+    return new NodeLifecycle(builder, entities, handlers, executors);
   }
 
   @Bean(destroyMethod = "")

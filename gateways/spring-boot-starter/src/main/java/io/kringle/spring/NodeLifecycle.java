@@ -1,5 +1,6 @@
 package io.kringle.spring;
 
+import io.kringle.EntityDefinition;
 import io.kringle.Kringle;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.node.process.PreparedNode;
@@ -16,6 +17,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
   private static final int PHASE = Integer.MAX_VALUE / 4;
 
   private final PreparedNode prepared;
+  private final ObjectProvider<EntityDefinition<?, ?>> entities;
   private final ObjectProvider<KringleHandlers> handlers;
   private final ApplicationExecutors executors;
   private volatile boolean running;
@@ -23,9 +25,11 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
 
   NodeLifecycle(
       NodeBuilder builder,
+      ObjectProvider<EntityDefinition<?, ?>> entities,
       ObjectProvider<KringleHandlers> handlers,
       ApplicationExecutors executors) {
     this.executors = executors;
+    this.entities = entities;
     this.handlers = handlers;
     prepared =
         PreparedNode.of(
@@ -45,6 +49,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
           "a Kringle node cannot start again after it has stopped: create a new application"
               + " context");
     }
+    entities.forEach(bean -> node().entities().register(bean));
     handlers.orderedStream().forEach(bean -> bean.register(node()));
     prepared.join();
     running = true;

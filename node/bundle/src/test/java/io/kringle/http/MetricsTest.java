@@ -3,6 +3,9 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.CallOptions;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
+import io.kringle.Registration;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.io.IOException;
@@ -74,14 +77,23 @@ final class MetricsTest extends GatewayFixture {
     get("/v1/kv");
     put("/v1/caches/c/a", "v");
     byte[] request = "x".getBytes(StandardCharsets.UTF_8);
-    try (var offered = node.services().service("echo").handle((same, context) -> same)) {
+    EntityType<Long, Long> type = EntityType.of("echo", Long.class, Long.class);
+    Registration hosted =
+        node.entities()
+            .register(
+                DurableEntity.of(
+                    type, Long.class, 0L, (state, same, effect) -> effect.reply(same)));
+    try (hosted;
+        var offered = node.services().service("echo").handle((same, context) -> same)) {
       assertThat(offered).isNotNull();
       Await.join(
           node.services()
               .service("echo")
               .call("k", request, CallOptions.timeout(Duration.ofSeconds(60))));
+      node.entities().of(type).ref("k").ask(1L).await();
+      return Await.await()
+          .until(() -> get("/metrics").body(), text -> text.contains("kringle_entities_active{"));
     }
-    return get("/metrics").body();
   }
 
   @Test
@@ -111,6 +123,8 @@ final class MetricsTest extends GatewayFixture {
             "kringle_operation_seconds_count{operation=\"scan\",origin=\"member\",outcome=\"ok\"}")
         .contains(
             "kringle_operation_seconds_count{operation=\"ask\",origin=\"member\",outcome=\"ok\"}")
+        .contains(
+            "kringle_operation_seconds_count{operation=\"entity\",origin=\"member\",outcome=\"ok\"}")
         .contains("kringle_http_requests_seconds_bucket")
         .contains("kringle_replication_unserved 0.0")
         .contains("kringle_replication_unserved_longest_seconds 0.0")

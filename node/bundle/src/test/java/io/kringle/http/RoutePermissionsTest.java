@@ -70,6 +70,8 @@ class RoutePermissionsTest {
       POST /v1/topics/{topic}/groups/{group}/dead-letters publish
       POST /v1/services/{service}/{key...} publish
       GET /v1/services/{service} work
+      GET /v1/entities monitor
+      POST /v1/entities/{type}/{key...} publish
       GET /v1/queues monitor
       GET /v1/queues/{queue} read
       PUT /v1/queues/{queue} -
@@ -264,6 +266,7 @@ class RoutePermissionsTest {
           "/v1/pools",
           "/v1/singletons",
           "/v1/caches",
+          "/v1/entities",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");

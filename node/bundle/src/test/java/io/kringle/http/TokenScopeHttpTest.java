@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
 import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.Route;
@@ -63,6 +65,13 @@ final class TokenScopeHttpTest {
       succeed("PUT", "/v1/sagas/" + name + "/" + name, name);
       succeed("POST", "/v1/leases/" + name + "?ttl=1h", "");
       succeed("PUT", "/v1/caches/" + name + "/key", name);
+      node.entities()
+          .register(
+              DurableEntity.of(
+                  EntityType.of(name, Long.class, Long.class),
+                  Long.class,
+                  0L,
+                  (state, same, effect) -> effect.reply(same)));
       succeed("PUT", "/v1/pools/" + name + "/resources/" + name, "");
       node.singletons().run(name, 1, slot -> () -> {});
       Await.await().until(() -> !node.singletons().list(name, "", 1).await().isEmpty());
@@ -111,6 +120,16 @@ final class TokenScopeHttpTest {
     assertThat(send(root, "GET", list, "").body()).contains(SECRET);
     assertThat(send(limited, "GET", list + "?prefix=d", "").statusCode()).isEqualTo(403);
     assertThat(send(limited, "GET", list + "?prefix=de", "").body())
+        .contains("demo")
+        .doesNotContain(SECRET);
+  }
+
+  @Test
+  void entitiesAreGuardedAndListedByTheNameOfTheirType() {
+    assertThat(send(limited, "POST", "/v1/entities/demo/other", "1").body()).isEqualTo("1");
+    assertProblem(send(limited, "POST", "/v1/entities/secret/demo", "1"), 403);
+    assertThat(send(root, "GET", "/v1/entities", "").body()).contains(SECRET);
+    assertThat(send(limited, "GET", "/v1/entities", "").body())
         .contains("demo")
         .doesNotContain(SECRET);
   }

@@ -13,6 +13,8 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
@@ -283,6 +285,18 @@ final class ConsoleBrowserTest {
   }
 
   @Test
+  void aTypeOfEntityShowsItsActiveEntities() {
+    EntityType<Long, Long> type = EntityType.of(MARKUP, Long.class, Long.class);
+    node.entities()
+        .register(DurableEntity.of(type, Long.class, 0L, (state, same, effect) -> effect));
+    List.of("a", "b").forEach(key -> node.entities().of(type).ref(key).tell(1L).await());
+
+    signIn(admin, "entities");
+    assertShownAsText("tbody");
+    assertThat(page.locator(".figures dd")).hasText(new String[] {"2", "2", "0"});
+  }
+
+  @Test
   void markupInAKeyAMessageOrATaskIsShownAsText() {
     node.store().put(MARKUP, MARKUP).await();
     signIn(admin, "keys?prefix=%3Cimg");
@@ -357,7 +371,17 @@ final class ConsoleBrowserTest {
   @Test
   void everyRegisteredPageLoadsAndFitsAPhone() throws IOException {
     String[] titles = {
-      "Ring", "Clients", "Keys", "Caches", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs",
+      "Ring",
+      "Clients",
+      "Keys",
+      "Caches",
+      "Topics",
+      "Entities",
+      "Queues",
+      "Leases",
+      "Sagas",
+      "Peers",
+      "Blobs",
       "Visits"
     };
     node.store().increment("visits", 42).await();

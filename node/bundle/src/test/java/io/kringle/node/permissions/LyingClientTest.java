@@ -12,6 +12,9 @@ import static io.kringle.node.permissions.Operations.TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
+import io.kringle.EntityTypeStatus;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.KringleException;
@@ -219,11 +222,16 @@ class LyingClientTest {
     for (String name : List.of(OWN + "x", "secret")) {
       ring.get(member.tasks().queue(name, String.class).enqueue("task"));
       ring.get(member.sagas().saga(name, String.class).start("id", "input"));
+      EntityType<Long, Long> type = EntityType.of(name, Long.class, Long.class);
+      member.entities().register(DurableEntity.of(type, Long.class, 0L, (s, c, effect) -> effect));
     }
     Kringle client = ring.client(grant(Set.of(READ, MONITOR), List.of(), List.of(OWN, "d")));
 
     assertThat(ring.get(client.tasks().queues())).map(QueueStatus::name).containsExactly(OWN + "x");
     assertThat(ring.get(client.sagas().names())).containsExactly(OWN + "x");
+    assertThat(ring.get(client.entities().list()))
+        .map(EntityTypeStatus::name)
+        .containsExactly(OWN + "x");
     assertDenied(
         ring.liar(grant(MONITOR, "d")).ask(TopicIndex.TOPICS, new IndexMessage.ReadIndex("d", "")));
     assertFails(

@@ -327,6 +327,7 @@ record NamedOperations(Operations table) {
   }
 
   private void queues() {
+    table.add("entities.list", Scope.ANY, at -> at.client().entities().list(), MONITOR);
     table.add("tasks.queues", Scope.ANY, at -> at.client().tasks().queues(), MONITOR);
     queue("status", KringleQueue::status, READ, MONITOR);
     filled("retryDead", KringleQueue::retryDead, PUBLISH);

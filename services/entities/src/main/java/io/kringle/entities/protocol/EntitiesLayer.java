@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** The protocol of entities on one node. {@code docs/internals/entities.md} describes it. */
 public final class EntitiesLayer implements Layer {
@@ -34,6 +35,7 @@ public final class EntitiesLayer implements Layer {
   private final StuckEntities warnings;
   private Optional<EntityHost> host = Optional.empty();
   private Supplier<List<String>> types = List::of;
+  private ToLongFunction<String> activations = type -> 0;
 
   public EntitiesLayer(LayerContext context) {
     this.context = context;
@@ -57,6 +59,7 @@ public final class EntitiesLayer implements Layer {
             registry);
     host = Optional.of(local);
     types = registry::names;
+    activations = registry::activations;
     routing.onDeliver(Locate.class, (delivery, request, responder) -> local.locate(responder));
     routing.onDeliver(
         Invoke.class, (delivery, request, responder) -> local.invoke(request, responder::reply));
@@ -113,6 +116,34 @@ public final class EntitiesLayer implements Layer {
 
   @Override
   public void metrics(MetricsSnapshot metrics) {
+    mailboxes()
+        .forEach(
+            (type, sizes) ->
+                metrics
+                    .series("entities.active", sizes.getCount(), "type", type)
+                    .series("entities.mailbox.messages", sizes.getSum(), "type", type)
+                    .series("entities.mailbox.largest", Math.max(0, sizes.getMax()), "type", type));
+  }
+
+  @Override
+  public Map<String, List<String>> resources() {
+    Map<String, List<String>> resources = new LinkedHashMap<>();
+    List<String> reports =
+        mailboxes().entrySet().stream()
+            .limit(TypeReports.MAX_TYPES)
+            .map(
+                type ->
+                    TypeReports.write(
+                        type.getKey(), activations.applyAsLong(type.getKey()), type.getValue()))
+            .toList();
+    if (!reports.isEmpty()) {
+      resources.put(TypeReports.KIND, reports);
+    }
+    return resources;
+  }
+
+  /** Returns the sizes of the mailboxes by type, also for the types without an active entity. */
+  private Map<String, IntSummaryStatistics> mailboxes() {
     Map<String, IntSummaryStatistics> mailboxes = new LinkedHashMap<>();
     types.get().forEach(type -> mailboxes.put(type, new IntSummaryStatistics()));
     table.forEach(
@@ -120,12 +151,7 @@ public final class EntitiesLayer implements Layer {
             mailboxes
                 .computeIfAbsent(activation.entity.type(), type -> new IntSummaryStatistics())
                 .accept(activation.messages()));
-    mailboxes.forEach(
-        (type, sizes) ->
-            metrics
-                .series("entities.active", sizes.getCount(), "type", type)
-                .series("entities.mailbox.messages", sizes.getSum(), "type", type)
-                .series("entities.mailbox.max", Math.max(0, sizes.getMax()), "type", type));
+    return mailboxes;
   }
 
   @Override

@@ -12,4 +12,7 @@ public interface TypeRegistry {
 
   /** Counts an activation. */
   void activated(String type);
+
+  /** Returns the number of activations since the type was registered. */
+  long activations(String type);
 }

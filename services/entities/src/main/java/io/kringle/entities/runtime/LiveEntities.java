@@ -4,33 +4,44 @@ import io.kringle.DurableEntity;
 import io.kringle.Entities;
 import io.kringle.EntityDefinition;
 import io.kringle.EntityType;
+import io.kringle.EntityTypeStatus;
 import io.kringle.KringleEntities;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.entities.actors.ActorEntity;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.TypeRegistry;
+import io.kringle.entities.protocol.TypeReports;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadType;
 import io.micrometer.core.instrument.Counter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Implements {@link KringleEntities}: keeps the registered types, and creates references. */
 final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistry {
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
+
   private final NodeContext context;
   private final OutgoingCommands outgoing;
   private final Map<String, Registered> types = new ConcurrentHashMap<>();
 
-  private record Registered(HostedType type, Counter activations) {}
+  /** The meter cannot tell the total, because the application's registry may reset or drop it. */
+  private record Registered(HostedType type, Counter meter, AtomicLong activations) {}
 
   LiveEntities(NodeContext context) {
     this.context = context;
@@ -78,7 +89,8 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
     Registered added =
         new Registered(
             adapt(definition),
-            context.meters().counter("kringle.entities.activations", "type", name));
+            context.meters().counter("kringle.entities.activations", "type", name),
+            new AtomicLong());
     if (types.putIfAbsent(name, added) != null) {
       throw new IllegalArgumentException(
           "entity type '" + name + "' is already registered on this node");
@@ -95,6 +107,27 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
                     });
       }
     };
+  }
+
+  @Override
+  public KringleFuture<List<EntityTypeStatus>> list() {
+    return context
+        .calls()
+        .<MemberList>ask((stack, done) -> stack.listResources(Role.MONITOR, LIST_TIMEOUT, done))
+        .thenApply(LiveEntities::sum);
+  }
+
+  private static List<EntityTypeStatus> sum(MemberList ring) {
+    if (ring.partial()) {
+      throw new KringleException(
+          KringleException.Kind.UNAVAILABLE,
+          "cannot list all entities, because not all nodes could be asked: retry, or see 'kringle"
+              + " status'");
+    }
+    return TypeReports.sum(
+        ring.reports().stream()
+            .flatMap(node -> node.resources(TypeReports.KIND).stream())
+            .toList());
   }
 
   private HostedType adapt(EntityDefinition<?, ?> definition) {
@@ -130,7 +163,14 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
   public void activated(String type) {
     Registered registered = types.get(type);
     if (registered != null) {
-      registered.activations().increment();
+      registered.meter().increment();
+      registered.activations().incrementAndGet();
     }
+  }
+
+  @Override
+  public long activations(String type) {
+    Registered registered = types.get(type);
+    return registered == null ? 0 : registered.activations().get();
   }
 }
