@@ -55,6 +55,12 @@
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
     </dependency>
+    <!-- The version of Kringle's own Akka. Later ones have another licence: see docs/dependencies.md. -->
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-cluster-sharding-typed_2.13</artifactId>
+      <version>2.8.5</version>
+    </dependency>
     <!-- Later versions of these two clients need Netty 4.2. -->
     <dependency>
       <groupId>io.etcd</groupId>

@@ -23,6 +23,7 @@ final class BenchNode {
           TaskBenchmark.work(node);
           commands = CacheBenchmark.reader(node);
         }
+        case ENTITY_HOST -> EntityBenchmark.host(node);
         case SERVER -> CallBenchmark.serve(node);
         case SUBSCRIBER -> commands = TopicBenchmark.subscriber(node);
         case WORKER -> TaskBenchmark.work(node);
