@@ -72,6 +72,7 @@ public final class EntityBenchmark {
     }
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // Justification: messages are never compared.
   private record Echo(byte[] payload, ActorRef<byte[]> replyTo) {}
 
   public static void main(String[] given) throws IOException, InterruptedException {
