@@ -175,6 +175,17 @@ public interface ItemCollections {
      */
     default void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {}
 
+    /** Makes the dry run of what {@link #onCommand} reads in addition. */
+    default void prefetchCommand(Id collection, CommandId id) {}
+
+    /**
+     * Returns the work that must precede an exact {@link #prefetch}, such as building a state. It
+     * runs after a dry run of its own, and may be left out.
+     */
+    default Optional<Runnable> preparation(Id collection) {
+      return Optional.empty();
+    }
+
     /** Called when this node has gained or lost the leadership of some collections. */
     void onLeadershipChanged();
 

@@ -73,7 +73,7 @@ final class Receipts {
   /** Returns the response or rejection of a command, and runs its handler unless it is a copy. */
   Message execute(CommandId id, Supplier<Message> handler) {
     load();
-    String key = Receipt.KEY_PREFIX + Long.toHexString(id.session());
+    String key = key(id);
     Summary known = index.get(key);
     if (known != null && known.sequence() >= id.sequence()) {
       return known.sequence() > id.sequence() ? SUPERSEDED : storedResponse(key);
@@ -82,6 +82,19 @@ final class Receipts {
       sweep();
     }
     return isFull(key) ? FULL : new Execution(key, id.sequence()).run(handler);
+  }
+
+  private static String key(CommandId id) {
+    return Receipt.KEY_PREFIX + Long.toHexString(id.session());
+  }
+
+  /** Reads the stored response within a dry run, if the command is a copy. */
+  void prefetchResponse(CommandId id) {
+    String key = key(id);
+    Summary known = index.get(key);
+    if (known != null && known.sequence() == id.sequence()) {
+      items.find(Receipt.class, key);
+    }
   }
 
   private Message storedResponse(String key) {

@@ -85,6 +85,11 @@ public final class ReplicatedService<S extends ServiceState> {
     return states.preview(kind.collection(collection));
   }
 
+  /** Makes the dry run of building the state of a collection, unless it is built. */
+  public void prefetch(Id collection) {
+    states.prefetchState(kind.collection(collection));
+  }
+
   /** Applies a function to each loaded state. The result omits those for which it throws. */
   public <R> List<R> map(Function<S, R> function) {
     return states.map(function);

@@ -86,6 +86,18 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     }
   }
 
+  @Override
+  public void prefetchCommand(Id collection, CommandId id) {
+    states.prefetchReceipt(collection, id);
+  }
+
+  @Override
+  public Optional<Runnable> preparation(Id collection) {
+    return states.isBuilt(collection) || !isOwn(collection)
+        ? Optional.empty()
+        : Optional.of(() -> states.load(collection));
+  }
+
   private boolean isOwn(Id collection) {
     return definition.fixed.isEmpty() || definition.fixed.contains(collection);
   }

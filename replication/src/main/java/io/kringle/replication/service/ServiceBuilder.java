@@ -46,6 +46,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
   BiConsumer<LeaderRequest<?>, ItemPrefetcher> requestReads = (request, items) -> {};
+  BiConsumer<Id, LeaderRequest<?>> otherReads = (collection, request) -> {};
   boolean admitsAll;
 
   /**
@@ -232,12 +233,22 @@ public final class ServiceBuilder<S extends ServiceState> {
    * yet. The default reads its first megabyte.
    *
    * @param ofLoader reads what the loader will read
-   * @param ofRequest stands in for {@link ServiceState#prefetch}
+   * @param ofRequest names items of the request, which are then loaded at the same time. {@link
+   *     ServiceState#prefetch} follows once the state is built
    */
   public ServiceBuilder<S> prefetch(
       Consumer<ServiceContext> ofLoader, BiConsumer<LeaderRequest<?>, ItemPrefetcher> ofRequest) {
     loaderReads = ofLoader;
     requestReads = ofRequest;
+    return this;
+  }
+
+  /**
+   * Defines the dry run of what a request reads in other collections than the one that it
+   * addresses, usually with {@link ReplicatedService#prefetch}.
+   */
+  public ServiceBuilder<S> prefetchOthers(BiConsumer<Id, LeaderRequest<?>> reads) {
+    otherReads = reads;
     return this;
   }
 

@@ -99,6 +99,20 @@ public final class ServiceContext implements Scheduler {
     return (dryRun, retry) -> loader.isLoaded(dryRun, () -> guard(retry));
   }
 
+  /**
+   * Runs an action once the items of its {@linkplain ItemLoader#isLoaded dry run} are in memory,
+   * which is usually within this call. The caller bounds the number of waiting actions.
+   */
+  public void whenLoaded(Runnable dryRun, Runnable action) {
+    whenLoaded(newLoader(), dryRun, action);
+  }
+
+  private static void whenLoaded(ItemLoader loader, Runnable dryRun, Runnable action) {
+    if (loader.isLoaded(dryRun, () -> whenLoaded(loader, dryRun, action))) {
+      action.run();
+    }
+  }
+
   /** Returns the node. The timers of its world outlive the state. */
   public ServiceHost host() {
     return host;

@@ -1,6 +1,7 @@
 package io.kringle.replication.service;
 
 import io.kringle.common.Alarm;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.ItemPrefetcher;
@@ -93,9 +94,22 @@ final class StateCache<S extends ServiceState> {
       request.ifPresent(known -> definition.requestReads.accept(known, items));
       prefetchState(collection);
     }
+    request.ifPresent(known -> definition.otherReads.accept(collection, known));
     if (needsReceipts) {
       preview(collection).ifPresent(context -> context.receipts.prefetch());
     }
+  }
+
+  /** Makes the dry run of answering a copy of a command. */
+  void prefetchReceipt(Id collection, CommandId id) {
+    Loaded loaded = all.get(collection);
+    if (loaded != null) {
+      loaded.context.receipts.prefetchResponse(id);
+    }
+  }
+
+  boolean isBuilt(Id collection) {
+    return all.containsKey(collection);
   }
 
   /** Makes the dry run of {@link #load}. */
@@ -221,11 +235,17 @@ final class StateCache<S extends ServiceState> {
     @Override
     public void unload() {
       evict(context);
-      boolean hasItems = !context.stored().page("", 1).isEmpty();
-      if (hasItems && unloaded.size() < MAX_UNLOADED && unloaded.add(id)) {
+      if (mayHaveItems() && unloaded.size() < MAX_UNLOADED && unloaded.add(id)) {
         host.memory().addUnloaded(1);
         nextTurn.within(TURN_INTERVAL);
       }
+    }
+
+    /** Does not wait for the disk, because a needless turn only builds an idle state. */
+    private boolean mayHaveItems() {
+      StoredItems stored = context.stored();
+      return !host.newLoader().isLoaded(() -> stored.page("", 1), () -> {})
+          || !stored.page("", 1).isEmpty();
     }
   }
 

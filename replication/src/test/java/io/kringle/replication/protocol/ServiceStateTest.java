@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.messages.stored.Receipt;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceClient;
@@ -25,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +70,11 @@ final class ServiceStateTest {
     }
 
     @Override
+    public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
+      items.item("sum");
+    }
+
+    @Override
     public boolean isIdle() {
       return heap == 0;
     }
@@ -89,6 +101,54 @@ final class ServiceStateTest {
 
   private Result<Sum> add(ReplicatedService<State> service, Id id) {
     return ring.node().call(done -> service.client().call(id, new Add(1), done));
+  }
+
+  private void evict(String key) {
+    ring.node().disk.cache.evict(List.of(new RecordKey(ID, StorageKeys.ofCollectionItem(ID, key))));
+  }
+
+  @Test
+  void aRequestThatBuildsTheStateLoadsItsItemsFirst() {
+    ReplicatedService<State> service =
+        start(ring, builder -> builder.prefetch(context -> {}, (request, items) -> {}));
+    Outcomes.valueOf(add(service, ID));
+    service.with(ID, state -> state.context.evict());
+    evict("sum");
+
+    assertThat(add(service, ID)).isEqualTo(Result.ok(new Sum(2)));
+    assertThat(ring.node().disk.cache.blockingReads).isZero();
+  }
+
+  @Test
+  void theResponseToADuplicateIsLoadedFirst() {
+    start();
+    ItemCollections collections = ring.node().replication.collections();
+    CommandId id = new CommandId(7, 1);
+    Consumer<Consumer<Result<Message>>> send =
+        done -> collections.command(ID, id, new Add(1), Duration.ofSeconds(5), done);
+    Outcomes.valueOf(ring.node().<Message>call(send::accept));
+    evict(Receipt.KEY_PREFIX + id.session());
+
+    assertThat(ring.node().<Message>call(send::accept)).isEqualTo(Result.ok(new Sum(1)));
+    assertThat(ring.node().disk.cache.blockingReads).isZero();
+  }
+
+  @Test
+  void aStateIsUnloadedWithoutWaitingForTheDisk() {
+    ReplicatedService<State> service = start();
+    Id other = KIND.collection("other");
+    Outcomes.valueOf(add(service, ID));
+    Outcomes.valueOf(add(service, other));
+    evict("last");
+    loads.clear();
+
+    heap = memory.limitBytes();
+    ring.cluster().run(Duration.ofSeconds(1));
+    Outcomes.valueOf(ring.node().<Sum>call(done -> service.client().call(other, new Get(), done)));
+    ring.cluster().run(Duration.ofSeconds(3));
+
+    assertThat(loads).contains(ID);
+    assertThat(ring.node().disk.cache.blockingReads).isZero();
   }
 
   @Test

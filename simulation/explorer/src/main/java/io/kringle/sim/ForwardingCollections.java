@@ -165,6 +165,16 @@ public class ForwardingCollections implements ItemCollections {
           }
 
           @Override
+          public void prefetchCommand(Id collection, CommandId id) {
+            handler.prefetchCommand(collection, id);
+          }
+
+          @Override
+          public Optional<Runnable> preparation(Id collection) {
+            return handler.preparation(collection);
+          }
+
+          @Override
           public void onLeadershipChanged() {
             handler.onLeadershipChanged();
           }

@@ -1,6 +1,8 @@
 package io.kringle.testing;
 
+import io.kringle.replication.service.ServiceHost;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Lets the reads of a simulated ring miss the cache, for the tests of a feature. */
@@ -18,6 +20,16 @@ public final class SimulatedMisses {
       ring.restart(node);
     }
     ring.run(Duration.ofMillis(1));
+  }
+
+  /** Returns the services of a running member, to observe them between steps. */
+  public static ServiceHost services(SimulatedRing<?> ring, int node) {
+    return ring.member(node).instance().stack().services();
+  }
+
+  /** Uses the services of a member in a step, so that a request can precede their loads. */
+  public static void inStep(SimulatedRing<?> ring, int node, Consumer<ServiceHost> action) {
+    ring.member(node).instance().inStep(stack -> action.accept(services(ring, node)));
   }
 
   /** Returns the number of cache misses that would have blocked real nodes. */

@@ -81,7 +81,30 @@ public final class CollectionService {
             () -> done.accept(new ClientMessage.Busy()));
   }
 
-  /** Reads what {@link #handle} will read; without a request, what {@link #onItemsFound} will. */
+  /** Returns the {@linkplain ItemCollections.Handler#preparation preparation} of a request. */
+  Optional<Runnable> preparation(Id collection, Message request) {
+    return replica
+        .node
+        .collectionHandlers
+        .of(collection)
+        .filter(handler -> handler.requestTypes().contains(request.getClass()))
+        .flatMap(handler -> handler.preparation(collection))
+        .map(work -> () -> guard(collection, work));
+  }
+
+  /** Reads what {@link #handle} will read. */
+  void dryRun(
+      StorageReader reader, CollectionMessage.CollectionRequest ask, Optional<Message> request) {
+    Id collection = ask.collection();
+    dryRun(reader, collection, request);
+    Optional<ItemCollections.Handler> handler = replica.node.collectionHandlers.of(collection);
+    if (ask.id().isPresent() && handler.isPresent()) {
+      replica.node.itemReader.dryRun(
+          reader, () -> handler.get().prefetchCommand(collection, ask.id().get()));
+    }
+  }
+
+  /** Makes the dry run of a request; without one, that of {@link #onItemsFound}. */
   void dryRun(StorageReader reader, Id collection, Optional<Message> request) {
     replica.node.itemReader.dryRun(reader, () -> prefetch(collection, request));
   }

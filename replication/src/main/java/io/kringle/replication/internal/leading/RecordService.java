@@ -160,9 +160,15 @@ public final class RecordService {
             admit(id, pass, done);
           }
         };
+    Reads rows = from -> collections.dryRun(from, ask, request);
     // The request waits in both its forms.
-    inOrder(
-        id, 2 * ask.request().size(), from -> collections.dryRun(from, id, request), start, done);
+    int bytes = 2 * ask.request().size();
+    // The preparation waits ahead of the request, whose own dry run therefore follows it.
+    Consumer<ClientMessage.Reply> ignored = rejection -> {};
+    request
+        .flatMap(known -> collections.preparation(id, known))
+        .ifPresent(work -> inOrder(id, bytes, rows, () -> admit(id, work, ignored), ignored));
+    inOrder(id, bytes, rows, start, done);
   }
 
   public void delete(

@@ -26,6 +26,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
@@ -96,6 +97,7 @@ final class CatalogServer {
             .idempotent(Heartbeat.class, this::heartbeat)
             .only(Shards.COLLECTIONS, (items, term) -> isEnabled && !items.page("", 1).isEmpty())
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
+            .prefetchOthers(this::prefetchRun)
             .describedAs(items -> "a shard of the blob catalog")
             .onRestore((key, item) -> restored(item))
             .start(node.services());
@@ -196,6 +198,30 @@ final class CatalogServer {
             .filter(each -> each.shard() >= first && each.shard() <= last)
             .sorted(Comparator.comparingInt(CatalogLeader::shard))
             .toList());
+  }
+
+  /** Makes the dry run of {@link #runFrom}. */
+  private void prefetchRun(Id addressed, LeaderRequest<?> request) {
+    if (request instanceof Heartbeat) {
+      prefetchRun(addressed, Shards.COUNT - 1);
+    } else if (request instanceof BlobMessage.ListBlobs list) {
+      prefetchRun(addressed, list.lastShard());
+    }
+  }
+
+  private void prefetchRun(Id addressed, int maxShard) {
+    Optional<LeaderTerm> term = leaders.term(addressed);
+    for (int shard = Shards.at(addressed); shard <= maxShard && term.isPresent(); shard++) {
+      Id collection = Shards.collection(shard);
+      if (!term.get().equals(examined.get(shard))) {
+        if (!leaders.term(collection).equals(term)) {
+          return;
+        }
+        if (leaders.hasItems(collection)) {
+          leaders.prefetch(collection);
+        }
+      }
+    }
   }
 
   private Result<HeartbeatAck> heartbeat(CatalogLeader addressed, Heartbeat heartbeat) {

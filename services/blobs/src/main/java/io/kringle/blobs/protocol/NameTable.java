@@ -65,6 +65,11 @@ final class NameTable {
         .orElseGet(() -> new Name(name, Optional.empty(), false, List.of(), 0));
   }
 
+  /** Runs an action that reads a name, once that is in memory. */
+  private void whenLoaded(String name, Runnable action) {
+    context.guard(() -> context.whenLoaded(() -> get(name), action));
+  }
+
   Result<NameState> read(ReadName read) {
     return Result.ok(new NameState(false, get(read.name()).target()));
   }
@@ -117,7 +122,7 @@ final class NameTable {
     }
     catalog
         .lookupForLeader(name.target().get(), lookup.wantsManifest())
-        .start(result -> context.guard(() -> onLookup(lookup, name, result, done)));
+        .start(result -> whenLoaded(name.name(), () -> onLookup(lookup, name, result, done)));
   }
 
   private void onLookup(
@@ -149,15 +154,21 @@ final class NameTable {
         .filter(name -> !refreshing.contains(name))
         .limit(MAX_CONCURRENT_NAMES - refreshing.size())
         .toList()
-        .forEach(name -> refresh(get(name)));
+        .forEach(
+            name -> {
+              waiting.remove(name);
+              refreshing.add(name);
+              whenLoaded(name, () -> refresh(get(name)));
+            });
   }
 
   private void refresh(Name name) {
-    waiting.remove(name.name());
-    refreshing.add(name.name());
     List<BlobId> stale = name.staleEntries();
     Async.all(stale, stale.size() + 1, id -> catalog.refresh(id, name.name()))
-        .start(all -> context.guard(() -> all.proceed(never -> {}, each -> refreshed(name, each))));
+        .start(
+            all ->
+                whenLoaded(
+                    name.name(), () -> all.proceed(never -> {}, each -> refreshed(name, each))));
   }
 
   /** Takes in the results for the stale entries, unless the name has changed meanwhile. */

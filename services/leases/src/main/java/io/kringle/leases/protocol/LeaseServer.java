@@ -9,6 +9,7 @@ import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceClient;
@@ -60,6 +61,7 @@ final class LeaseServer {
             .query(LeaseMessage.ListSlots.class, (shard, query) -> shard.listings().slots(query))
             .prefetch(
                 context -> context.items().prefetchAll(LeaseItem.PREFIX), (request, items) -> {})
+            .prefetchOthers(this::prefetchRenewal)
             .only(LeaseShards.IDS, LeaseServer::hasClocks)
             .describedAs(
                 items -> "shard " + LeaseShards.IDS.indexOf(items.id()) + " of the lease table")
@@ -93,16 +95,26 @@ final class LeaseServer {
     return Collections.singletonMap(counter.key(), counter);
   }
 
+  private void prefetchRenewal(Id addressed, LeaderRequest<?> request) {
+    if (request instanceof LeaseMessage.Renew renew) {
+      service
+          .term(addressed)
+          .ifPresent(term -> inTerm(renew, term).forEach(each -> service.prefetch(idOf(each))));
+    }
+  }
+
+  private List<ShardTokens> inTerm(LeaseMessage.Renew renew, LeaderTerm term) {
+    return renew.shards().stream()
+        .filter(each -> service.term(idOf(each)).equals(Optional.of(term)))
+        .toList();
+  }
+
   /** Leadership is confirmed only for the addressed arc, so shards of other arcs are left out. */
   private void renew(
       ShardLeader addressed, LeaseMessage.Renew renew, OpenRequest<LeaseMessage.Renewed> open) {
     LeaderTerm term = addressed.term();
-    List<ShardTokens> here =
-        renew.shards().stream()
-            .filter(each -> service.term(idOf(each)).equals(Optional.of(term)))
-            .toList();
     Callbacks.<ShardTokens, Optional<ShardRenewal>>gather(
-        here,
+        inTerm(renew, term),
         (leases, done) -> renew(renew.client(), leases, done),
         results ->
             open.respondNow(

@@ -187,10 +187,26 @@ final class SagaLeader implements ServiceState {
   private void supervise(SagaRecord saga, Duration delay) {
     TaskSupervisor supervisor =
         new TaskSupervisor(
-            context, tasks, saga, table.items.bytesOf(saga), reason -> store(saga.failed(reason)));
+            context, tasks, saga, table.items.bytesOf(saga), reason -> taskFailed(saga, reason));
     supervisorBytes += supervisor.heapBytes;
     supervisors.put(saga.id(), supervisor);
     table.items.whenCommitted(() -> supervisor.start(delay));
+  }
+
+  /** The callers that await a saga get its results. It may move on while those are loaded. */
+  private void taskFailed(SagaRecord saga, String reason) {
+    context.whenLoaded(
+        () -> {
+          if (context.isAwaited(saga.id())) {
+            view(saga);
+          }
+        },
+        () -> {
+          TaskSupervisor current = supervisors.get(saga.id());
+          if (current != null && current.supervises(saga)) {
+            store(saga.failed(reason));
+          }
+        });
   }
 
   private void expire() {

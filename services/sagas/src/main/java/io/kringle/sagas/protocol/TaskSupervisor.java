@@ -66,6 +66,10 @@ final class TaskSupervisor {
     return task;
   }
 
+  boolean supervises(SagaRecord other) {
+    return saga.equals(other);
+  }
+
   /** Starts after a delay. The saga's record must be committed. */
   void start(Duration delay) {
     checkAfter(task.isEmpty() ? delay : delay.plus(MIN_INTERVAL));

@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
+import io.kringle.Registration;
 import io.kringle.Schedule;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
+import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.LeaderMemory;
+import io.kringle.ring.Id;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
 import io.kringle.testing.SimulatedMisses;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
@@ -130,6 +138,90 @@ final class ColdBacklogTest {
     assertThat(get(queue().schedules().list())).hasSize(1);
     ring.run(Duration.ofSeconds(30));
     get(queue().schedules().put("digest", Schedule.every("2h"), "1 "));
+  }
+
+  @Test
+  void aLargeTaskIsSentAgain() {
+    enqueue(1, 20_000, number -> TaskOptions.DEFAULT);
+    restartCold();
+    assertThat(poll()).isPresent();
+    ring.run(Duration.ofSeconds(4));
+
+    assertThat(poll().orElseThrow().attempt()).isEqualTo(1);
+  }
+
+  @Test
+  void deadTasksAreRemovedAfterTheirIndexWasDropped() {
+    enqueue(300, 10, number -> TaskOptions.DEFAULT.maxAttempts(1));
+    RuntimeException failure = new IllegalStateException("expected");
+    failure.setStackTrace(new StackTraceElement[0]);
+    Registration worker =
+        queue().workAsync((task, context) -> CompletableFuture.failedFuture(failure), 64);
+    ring.run(Duration.ofSeconds(2));
+    worker.close();
+    restartCold();
+    List<TaskStatus> oldest = get(queue().list(TaskFilter.DEAD, "", 100));
+    dropIndexes();
+    oldest.forEach(task -> assertThat(get(queue().removeDead(task.id()))).isTrue());
+    dropIndexes();
+
+    assertThat(get(queue().removeDead())).isEqualTo(200);
+  }
+
+  /** Polls as a worker that has received no task. */
+  private Optional<TaskMessage.Assignment> poll() {
+    Id partition = Partitions.collection("mail", 0);
+    TaskMessage.PollRequest poll =
+        new TaskMessage.PollRequest("mail", partition, Optional.empty(), 7, 1, false, List.of());
+    List<Result<TaskMessage.PollResponse>> responses = new ArrayList<>();
+    SimulatedMisses.inStep(
+        ring,
+        0,
+        services ->
+            services
+                .client(CollectionKind.of(partition))
+                .orElseThrow()
+                .poll(partition, poll, responses::add));
+    ring.await(() -> !responses.isEmpty(), LIMIT);
+    return responses
+        .get(0)
+        .fold(response -> response.assignments().stream().findFirst(), any -> Optional.empty());
+  }
+
+  /** Leaves the leaders too little memory for their caches, until their rows are on disk. */
+  private void dropIndexes() {
+    List<LeaderMemory.Account> accounts = new ArrayList<>();
+    for (int node = 0; node < ring.size(); node++) {
+      SimulatedMisses.inStep(
+          ring,
+          node,
+          services -> {
+            LeaderMemory memory = services.memory();
+            LeaderMemory.Account account = memory.open(new Ballast(memory.limitBytes() - 35_000));
+            account.touch();
+            accounts.add(account);
+          });
+    }
+    ring.run(Duration.ofSeconds(4));
+    accounts.forEach(LeaderMemory.Account::close);
+  }
+
+  private record Ballast(long requiredBytes) implements LeaderMemory.Holder {
+    @Override
+    public long cachedBytes() {
+      return 0;
+    }
+
+    @Override
+    public void dropCaches() {}
+
+    @Override
+    public boolean canUnload() {
+      return false;
+    }
+
+    @Override
+    public void unload() {}
   }
 
   private void enqueue(int count, int bytes, IntFunction<TaskOptions> options) {

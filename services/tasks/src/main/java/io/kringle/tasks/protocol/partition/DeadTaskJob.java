@@ -34,6 +34,7 @@ final class DeadTaskJob implements BulkJobs.Batches {
     for (int i = position; i < end && bytes < MAX_PREFETCH_BYTES; i++) {
       bytes += partition.prefetchDead(ids.get(i));
     }
+    completer.prefetchRetention(0);
   }
 
   @Override

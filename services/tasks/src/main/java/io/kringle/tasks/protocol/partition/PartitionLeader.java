@@ -183,6 +183,8 @@ public final class PartitionLeader implements ServiceState {
     }
     if (request instanceof TaskMessage.Enqueue enqueue) {
       enqueues.prefetchKeyHolders(enqueue);
+    } else if (request instanceof TaskMessage.PollRequest poll) {
+      dispatcher.prefetch(poll);
     } else if (request instanceof TaskMessage.ReportResults report) {
       completer.prefetch(report);
     } else if (request instanceof TaskMessage.CancelOrRetry change) {
@@ -191,10 +193,14 @@ public final class PartitionLeader implements ServiceState {
       partition.outcome(change.id());
     } else if (request instanceof TaskMessage.RemoveDead dead) {
       partition.prefetchDead(dead.id());
+      completer.prefetchRetention(0);
     } else if (request instanceof TaskMessage.FindTask find) {
       partition.prefetchDrop(find.id());
-    } else if (request instanceof QueueMessage.StartJob) {
+    } else if (request instanceof QueueMessage.StartJob start) {
       items.item(PartitionKeys.JOB);
+      if (start.action() == BulkAction.RETRY_DEAD || start.action() == BulkAction.REMOVE_DEAD) {
+        completer.dead().prefetchIds();
+      }
     } else if (request instanceof TaskMessage.ListTasks list) {
       queries.prefetch(list);
     } else {

@@ -94,6 +94,13 @@ final class RetentionQueue {
     entries = entries.stream().limit(KEPT_ENTRIES).collect(toCollection(ArrayDeque::new));
   }
 
+  /** Makes the dry run of {@link #idsUntil}. */
+  void prefetchIds() {
+    if (entries.size() < size) {
+      dryRun.run();
+    }
+  }
+
   /** Returns the ids of the tasks that finished at or before a time, oldest first. */
   List<String> idsUntil(long time) {
     if (entries.size() < size) {

@@ -76,7 +76,8 @@ final class TaskCompleter {
     prefetchRetention(ids.size());
   }
 
-  private void prefetchRetention(int added) {
+  /** Makes the dry run of the evictions of a batch that ends some tasks. */
+  void prefetchRetention(int added) {
     outcomes.prefetch(added, partition.config);
     dead.prefetch(added, partition.config);
   }

@@ -182,19 +182,29 @@ final class TaskDispatcher {
   /** Resends the worker's attempts that its poll does not list, as many as fit. */
   private void resendMissing(Worker worker) {
     PendingPoll poll = worker.poll.orElseThrow();
+    List<TaskMessage.Assignment> missing = missing(worker.session, poll.holding());
+    if (!missing.isEmpty()) {
+      reply(worker, missing);
+    }
+  }
+
+  /** Makes the dry run of {@link #onPoll}. */
+  void prefetch(TaskMessage.PollRequest request) {
+    missing(request.session(), new HashSet<>(request.holding()));
+  }
+
+  private List<TaskMessage.Assignment> missing(long session, Set<Long> holding) {
     List<TaskMessage.Assignment> missing = new ArrayList<>();
     long bytes = 0;
     for (PartitionState.Running attempt : partition.attempts.values()) {
       if (bytes <= MAX_BATCH_BYTES
-          && attempt.claim().session() == worker.session
-          && !poll.holding().contains(attempt.claim().token())) {
+          && attempt.claim().session() == session
+          && !holding.contains(attempt.claim().token())) {
         partition.load(attempt).map(TaskDispatcher::assignment).ifPresent(missing::add);
         bytes += attempt.task().bytes();
       }
     }
-    if (!missing.isEmpty()) {
-      reply(worker, missing);
-    }
+    return missing;
   }
 
   private void reply(Worker worker, List<TaskMessage.Assignment> runs) {
