@@ -101,7 +101,7 @@ public record EntityEffect<S, C, R>(
 
   /**
    * Sends a command to this entity after a delay, and replaces any timer of that name. A timer is
-   * never early, and no later command overtakes one that is due.
+   * never early, and no later command overtakes one that is due, unless its handler fails.
    *
    * @param name 1 to {@link EntityType#MAX_NAME_BYTES} bytes of UTF-8
    * @param delay at most {@link #MAX_DELAY}; a negative one counts as zero

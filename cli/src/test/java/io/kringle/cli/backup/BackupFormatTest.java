@@ -68,6 +68,7 @@ final class BackupFormatTest {
               0,
               Optional.of("a/b"),
               7,
+              Optional.empty(),
               Optional.empty()));
   private static final Row CLOCK = BackupRows.clock(COLLECTION, 0);
   private static final Row ITEM =

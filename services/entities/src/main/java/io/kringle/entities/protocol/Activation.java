@@ -47,6 +47,11 @@ abstract class Activation {
     return messages == 0;
   }
 
+  /** Whether it has been waiting for the application's handler for seconds. */
+  boolean isBlocked() {
+    return false;
+  }
+
   final int messages() {
     return messages;
   }

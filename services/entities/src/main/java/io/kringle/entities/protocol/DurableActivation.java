@@ -15,6 +15,7 @@ import io.kringle.replication.Records;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableActivation extends Activation {
   private static final int MAX_CONFLICTS = 4;
+
+  private static final long MIN_TIMEOUT_MILLIS = 1_000;
+  private static final long RESPONSE_MILLIS = 300;
+  private static final long BLOCKED_MILLIS = 5_000;
 
   /** The assumed heap of an activation without a state. */
   private static final int BASE_BYTES = 1_024;
@@ -60,11 +65,13 @@ final class DurableActivation extends Activation {
   private long clockOffset;
 
   private int conflicts;
+  private long turnBegan;
 
   private enum Phase {
     IDLE,
-    /** Loading, running a turn, or validating it: nothing can take effect. */
+    /** Loading, or validating a turn. */
     READING,
+    RUNNING,
     WRITING,
     ENDED
   }
@@ -113,6 +120,21 @@ final class DurableActivation extends Activation {
     return Math.floorDiv(host.world().now(), 1_000_000);
   }
 
+  /** Ends before the oldest caller gives up, so that it learns why the store has failed. */
+  private Duration timeout() {
+    long left =
+        requests.isEmpty()
+            ? Long.MAX_VALUE
+            : requests.get(0).deadline() - millis() - RESPONSE_MILLIS;
+    return Duration.ofMillis(
+        Math.max(MIN_TIMEOUT_MILLIS, Math.min(left, EntityRecords.MAX_TIMEOUT.toMillis())));
+  }
+
+  @Override
+  boolean isBlocked() {
+    return phase == Phase.RUNNING && millis() - turnBegan > BLOCKED_MILLIS;
+  }
+
   private void notifyReceivers() {
     if (phase != Phase.ENDED && snapshot != null) {
       outbox.send(snapshot.metadata().outbox());
@@ -143,7 +165,7 @@ final class DurableActivation extends Activation {
 
   private void load() {
     phase = Phase.READING;
-    host.records().read(entity, Records.Parts.VALUE, then(this::loaded));
+    host.records().read(entity, Records.Parts.VALUE, timeout(), then(this::loaded));
   }
 
   private void loaded(EntityRecords.Stored stored) {
@@ -161,8 +183,9 @@ final class DurableActivation extends Activation {
   }
 
   private void run(Snapshot before, Turn.Input input) {
-    phase = Phase.READING;
-    long now = millis() + clockOffset;
+    phase = Phase.RUNNING;
+    turnBegan = millis();
+    long now = turnBegan + clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
     Runnable turn =
         () -> {
@@ -194,8 +217,10 @@ final class DurableActivation extends Activation {
               conflict();
             }
           };
-      host.records().write(entity, version, output.snapshot(), type.contentType(), then(written));
+      host.records()
+          .write(entity, version, output.snapshot(), type.contentType(), timeout(), then(written));
     } else {
+      phase = Phase.READING;
       Consumer<EntityRecords.Stored> validated =
           current -> {
             if (current.version() == version) {
@@ -204,7 +229,7 @@ final class DurableActivation extends Activation {
               conflict();
             }
           };
-      host.records().read(entity, Records.Parts.VERSION, then(validated));
+      host.records().read(entity, Records.Parts.VERSION, timeout(), then(validated));
     }
   }
 

@@ -18,6 +18,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.routing.Routing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,19 @@ public final class EntitiesLayer implements Layer {
   @Override
   public void health(HealthReport report) {
     warnings.health(report);
+    List<EntityId> blocked = new ArrayList<>();
+    table.forEach(
+        activation -> {
+          if (activation.isBlocked()) {
+            blocked.add(activation.entity);
+          }
+        });
+    if (!blocked.isEmpty()) {
+      report.warning(
+          "%d durable entities have been waiting for their handlers for seconds, such as %s; a"
+                  .formatted(blocked.size(), blocked.get(0))
+              + " handler should send messages instead of waiting");
+    }
   }
 
   @Override

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /** Reads and writes the records of durable entities. */
 record EntityRecords(Records records, Codec codec) {
   /** Outlasts the election of a leader. The callers' retries cover longer outages. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * An entity as it is stored.
@@ -28,11 +28,11 @@ record EntityRecords(Records records, Codec codec) {
    */
   record Stored(long version, Snapshot snapshot, long time, int bytes) {}
 
-  void read(EntityId entity, Records.Parts parts, Consumer<Result<Stored>> done) {
+  void read(EntityId entity, Records.Parts parts, Duration timeout, Consumer<Result<Stored>> done) {
     records.readAttached(
         entity.recordKey(),
         parts,
-        TIMEOUT,
+        timeout,
         result -> done.accept(result.then(attached -> decode(entity, attached))));
   }
 
@@ -73,6 +73,7 @@ record EntityRecords(Records records, Codec codec) {
       long version,
       Snapshot snapshot,
       Optional<String> contentType,
+      Duration timeout,
       Consumer<Result<WriteOutcome>> done) {
     EntityMetadata metadata = snapshot.metadata();
     Bytes data = metadata.isEmpty() ? Bytes.EMPTY : Bytes.of(codec.encode(metadata));
@@ -85,7 +86,7 @@ record EntityRecords(Records records, Codec codec) {
             snapshot.state().isPresent() ? contentType : Optional.empty(),
             Optional.of(new Edit.Attach(data, snapshot.alarm(metadata.clock()))),
             0),
-        TIMEOUT,
+        timeout,
         done);
   }
 }

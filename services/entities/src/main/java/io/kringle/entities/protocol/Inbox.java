@@ -112,6 +112,7 @@ final class Inbox {
     records.read(
         fetch.sender,
         Records.Parts.ATTACHMENT,
+        EntityRecords.MAX_TIMEOUT,
         result -> {
           if (fetches.get(fetch.sender) == fetch) {
             result

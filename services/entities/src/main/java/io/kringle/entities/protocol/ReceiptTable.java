@@ -40,7 +40,8 @@ final class ReceiptTable {
 
   private final Map<Long, Caller> callers = new LinkedHashMap<>();
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
-  private long bytes;
+  private long receiptBytes;
+  private long keyedBytes;
 
   private static final class Caller {
     final Deque<Receipt> receipts = new ArrayDeque<>(2);
@@ -71,7 +72,16 @@ final class ReceiptTable {
 
   /** Returns an upper bound of the encoded size. */
   long bytes() {
-    return bytes;
+    return (long) EntityMetadata.ELEMENT_BYTES * callers.size() + receiptBytes + keyedBytes;
+  }
+
+  /** Returns the part of the size that is freed as the callers receive their replies. */
+  long receiptBytes() {
+    return receiptBytes;
+  }
+
+  long keyedBytes() {
+    return keyedBytes;
   }
 
   /** Returns the most that {@link #record} adds to the size. */
@@ -95,7 +105,7 @@ final class ReceiptTable {
     while (caller != null
         && !caller.receipts.isEmpty()
         && caller.receipts.getFirst().sequence() < request.oldest()) {
-      bytes -= caller.receipts.removeFirst().bytes();
+      receiptBytes -= caller.receipts.removeFirst().bytes();
     }
   }
 
@@ -133,23 +143,18 @@ final class ReceiptTable {
   }
 
   private Caller caller(long session) {
-    return callers.computeIfAbsent(
-        session,
-        absent -> {
-          bytes += EntityMetadata.ELEMENT_BYTES;
-          return new Caller();
-        });
+    return callers.computeIfAbsent(session, absent -> new Caller());
   }
 
   private void add(Caller caller, Receipt receipt) {
     caller.receipts.add(receipt);
-    bytes += receipt.bytes();
+    receiptBytes += receipt.bytes();
   }
 
   private void add(KeyedReply reply) {
     KeyedReply earlier = keyed.get(reply.key());
     if (earlier == null) {
-      bytes += reply.bytes();
+      keyedBytes += reply.bytes();
     }
     if (earlier == null || earlier.expires() < reply.expires()) {
       keyed.put(reply.key(), reply);

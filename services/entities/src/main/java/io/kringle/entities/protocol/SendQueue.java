@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class SendQueue {
   private static final Duration MIN_PAUSE = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+  private static final Duration MAX_EXPECTED_ATTEMPT = Duration.ofMillis(1_500);
 
   /** Short, so that a dead node on the route delays the search only briefly. */
   private static final AskOptions LOCATE =
@@ -74,6 +75,7 @@ final class SendQueue {
     @Nullable Peer destination;
 
     int attempts;
+    long sentAt;
     boolean isInDoubt;
     Timer expiry = Timer.NONE;
 
@@ -124,6 +126,7 @@ final class SendQueue {
   private void send(Call call, long previous, Peer owner) {
     call.expiry.cancel();
     call.destination = owner;
+    call.sentAt = client.world.now();
     int attempt = ++call.attempts;
     Duration left = left(call);
     Invoke request =
@@ -197,11 +200,23 @@ final class SendQueue {
   /** A call in doubt outlasts the rejections that may pass, because only its entity can tell. */
   private void rejected(Call call, Failure.Kind kind, String reason) {
     boolean mayPass = kind == Failure.Kind.OVERLOADED || kind == Failure.Kind.NO_SERVICE;
-    if (kind == Failure.Kind.UNAVAILABLE || (call.isInDoubt && mayPass)) {
+    if (kind == Failure.Kind.UNAVAILABLE && !call.isInDoubt && !hasTimeToRetry(call)) {
+      end(call, unavailable(reason));
+    } else if (kind == Failure.Kind.UNAVAILABLE || (call.isInDoubt && mayPass)) {
       retry(call, reason);
     } else {
       end(call, Result.failed(call.isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : kind, reason));
     }
+  }
+
+  /** An attempt that the deadline cuts short would turn a definite failure into a timeout. */
+  private boolean hasTimeToRetry(Call call) {
+    long needed = Math.min(2 * (client.world.now() - call.sentAt), MAX_EXPECTED_ATTEMPT.toNanos());
+    return left(call).toNanos() > pause.toNanos() + needed;
+  }
+
+  private Result<Optional<Bytes>> unavailable(String reason) {
+    return Result.failed(Failure.Kind.UNAVAILABLE, entity + " is unavailable: " + reason);
   }
 
   /** Gives up the attempts at a dead node. */
@@ -230,11 +245,7 @@ final class SendQueue {
   }
 
   private void expire(Call call) {
-    end(
-        call,
-        call.isInDoubt
-            ? timedOut(call, ": " + obstacle)
-            : Result.failed(Failure.Kind.UNAVAILABLE, entity + " is unavailable: " + obstacle));
+    end(call, call.isInDoubt ? timedOut(call, ": " + obstacle) : unavailable(obstacle));
   }
 
   private Result<Optional<Bytes>> timedOut(Call call, String detail) {

@@ -30,6 +30,13 @@ import java.util.Optional;
 final class Turn {
   private static final long TIMER_RETRY_MILLIS = 5_000;
 
+  /** Leaves room for timers and messages, however many idempotency keys the callers use. */
+  private static final long MAX_KEYED_BYTES = 384 * 1024;
+
+  /** The caller's retry acknowledges the replies that it has received meanwhile. */
+  private static final Rejected REPLIES_PENDING =
+      new Rejected(Failure.Kind.UNAVAILABLE, "it holds too many unacknowledged replies");
+
   private static final Rejected EXPIRED =
       new Rejected(Failure.Kind.UNAVAILABLE, "the command has waited far beyond its timeout");
 
@@ -163,7 +170,7 @@ final class Turn {
             ? receipts.replay(request)
             : receipts
                 .keyedReply(request)
-                .map(earlier -> record(call, earlier, Optional.empty()))
+                .map(earlier -> repeat(call, earlier))
                 .orElseGet(() -> execute(call));
     // Even an outcome without an effect must be stored if a copy may still arrive, or that copy
     // could take effect after the caller has learned that the command had none.
@@ -171,6 +178,15 @@ final class Turn {
       draft.requireWrite();
     }
     return response;
+  }
+
+  /** Answers a known idempotency key, which needs room for at most a new session. */
+  private EntityMessage repeat(Call call, Handled earlier) {
+    if (!fits(EntityMetadata.ELEMENT_BYTES, Draft.MAX_BYTES)) {
+      return full();
+    }
+    draft.receipts.record(call.request(), call.deadline(), earlier, false);
+    return earlier;
   }
 
   private EntityMessage execute(Call call) {
@@ -192,13 +208,20 @@ final class Turn {
   /** Applies an effect and remembers its outcome, if both fit. */
   private EntityMessage record(Call call, Outcome outcome, Optional<Transition> effect) {
     long added = effect.map(draft::growth).orElse(0L);
-    long growth = added + ReceiptTable.cost(call.request(), outcome, effect.isPresent());
+    long cost = ReceiptTable.cost(call.request(), outcome, effect.isPresent());
+    long growth = added + cost;
     if (growth > Draft.MAX_CALLER_BYTES) {
       return record(call, tooLarge(growth), Optional.empty());
     }
-    boolean isLasting = added > 0 || ReceiptTable.isKeyed(call.request());
-    if (!fits(growth, isLasting ? Draft.MAX_CALLER_BYTES : Draft.MAX_BYTES)) {
-      return full();
+    boolean isKeyed = ReceiptTable.isKeyed(call.request());
+    if (isKeyed && draft.receipts.keyedBytes() + cost > MAX_KEYED_BYTES) {
+      return new Rejected(
+          Failure.Kind.OVERLOADED,
+          entity + " remembers too many idempotency keys and their replies; retry in some minutes");
+    }
+    int limit = added > 0 || isKeyed ? Draft.MAX_CALLER_BYTES : Draft.MAX_BYTES;
+    if (!fits(growth, limit)) {
+      return fits(growth - draft.receipts.receiptBytes(), limit) ? REPLIES_PENDING : full();
     }
     effect.ifPresent(draft::apply);
     draft.receipts.record(call.request(), call.deadline(), outcome, effect.isPresent());

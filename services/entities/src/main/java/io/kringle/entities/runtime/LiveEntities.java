@@ -36,6 +36,9 @@ import java.util.function.Consumer;
 final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistry {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
+  /** All entities of a type share these threads, of which only blocked handlers use many. */
+  private static final int MIN_CONCURRENCY = 512;
+
   private final NodeContext context;
   private final OutgoingCommands outgoing;
   private final Map<String, Registered> types = new ConcurrentHashMap<>();
@@ -134,8 +137,12 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
     String handler = "entity type '" + definition.type().name() + "'";
     Consumer<Throwable> log = thrown -> context.handlers().failed(handler, thrown);
     if (definition instanceof DurableEntity<?, ?, ?> durable) {
+      int concurrency = Math.max(MIN_CONCURRENCY, context.handlers().defaultConcurrency());
       return new DurableType<>(
-          durable, context.payloadTypes(), context.handlers().concurrent(handler), log);
+          durable,
+          context.payloadTypes(),
+          context.handlers().concurrent(handler, concurrency),
+          log);
     }
     if (!(definition instanceof ActorEntity<?, ?, ?> actors)) {
       throw new IllegalArgumentException(handler + " must be a DurableEntity or an ActorEntity");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.kringle.CallOptions;
+import io.kringle.DurableEntity;
+import io.kringle.Entities;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.KringleEntities;
@@ -16,6 +18,9 @@ import io.kringle.entities.runtime.Accounts.Grow;
 import io.kringle.entities.runtime.Accounts.Read;
 import io.kringle.entities.runtime.Accounts.Transfer;
 import io.kringle.entities.runtime.Accounts.Withdraw;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.testing.SimulatedSpace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -168,6 +173,76 @@ final class DurableCommandsTest extends AccountRing {
     assertThat(get(ring.node(0).store().get(RECORD)).text()).contains("[]");
     get(ring.node(0).store().delete(RECORD));
     assertThat(get(account(0, "ann").ask(new Deposit(1)))).isEqualTo(1);
+  }
+
+  private EntityRef<Integer, String> padded() {
+    EntityType<Integer, String> type = EntityType.of("padded", Integer.class, String.class);
+    for (int node = 0; node < 3; node++) {
+      ring.node(node)
+          .entities()
+          .register(
+              DurableEntity.of(
+                  type,
+                  Integer.class,
+                  0,
+                  (count, size, effect) ->
+                      effect
+                          .persist(count + 1)
+                          .startTimer("t", Duration.ofDays(1), 0)
+                          .reply(count + " ".repeat(size))));
+    }
+    return ring.node(0).entities().of(type).ref("a");
+  }
+
+  @Test
+  void largeRepliesSlowPipelinedCommandsWithoutFailingThem() {
+    EntityRef<Integer, String> padded = padded();
+    List<KringleFuture<String>> calls =
+        IntStream.range(0, 30).mapToObj(i -> padded.ask(100_000)).toList();
+    assertThat(calls.stream().map(call -> Integer.valueOf(get(call).strip())))
+        .isEqualTo(IntStream.range(0, 30).boxed().toList());
+  }
+
+  @Test
+  void idempotencyKeysAtTheirLimitBlockOnlyNewKeys() {
+    EntityRef<Integer, String> padded = padded();
+    CallOptions options = CallOptions.timeout("5s");
+    IntStream.range(0, 3).forEach(i -> get(padded.ask(120_000, options.idempotencyKey("k" + i))));
+    assertFails(Kind.OVERLOADED, padded.ask(120_000, options.idempotencyKey("new")))
+        .withMessageContaining("idempotency keys");
+    assertThat(get(padded.ask(120_000, options.idempotencyKey("k1")))).startsWith("1 ");
+    assertThat(get(padded.ask(120_000))).startsWith("3 ");
+  }
+
+  @Test
+  void callerLearnsWhyTheStoreRefusesTheState() {
+    get(account(0, "ann").ask(new Deposit(1)));
+    IntStream.range(0, 3).forEach(node -> SimulatedSpace.set(ring, node, SpaceLevel.LOW));
+    run(3);
+    assertFails(Kind.UNAVAILABLE, account(other("ann"), "ann").ask(new Deposit(1)))
+        .withMessageContaining("store.reserve");
+  }
+
+  @Test
+  void handlerThatWaitsForItselfTimesOutAndIsReportedWhileOthersGoOn() {
+    EntityType<Boolean, Boolean> type = EntityType.of("cycle", Boolean.class, Boolean.class);
+    for (int node = 0; node < 3; node++) {
+      KringleEntities entities = ring.node(node).entities();
+      entities.register(
+          DurableEntity.of(
+              type,
+              Integer.class,
+              0,
+              (state, waits, effect) ->
+                  effect.reply(waits && entities.of(type).ref(effect.key()).ask(false).await())));
+    }
+    Entities<Boolean, Boolean> cycles = ring.node(0).entities().of(type);
+    KringleFuture<Boolean> blocked = cycles.ref("a").ask(true, CallOptions.timeout("30s"));
+    run(6);
+    assertThat(get(cycles.ref("b").ask(false))).isFalse();
+    assertThat(IntStream.range(0, 3).boxed().flatMap(node -> warnings(node).stream()))
+        .anyMatch(line -> line.contains("waiting for their handlers"));
+    assertFails(Kind.REFUSED, blocked).withMessageContaining("did not respond");
   }
 
   @Test
