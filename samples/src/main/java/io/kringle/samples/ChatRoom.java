@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.kringle.Entities;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 
 /** An Akka actor for each chat room, which numbers the room's lines while the room is in use. */
 public final class ChatRoom {

@@ -11,7 +11,7 @@ import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

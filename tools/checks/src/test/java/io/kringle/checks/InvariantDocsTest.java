@@ -30,7 +30,9 @@ final class InvariantDocsTest {
   private static final Set<String> FOREIGN =
       Set.of(
           "ActorRef",
+          "ActorSystem",
           "AskPattern",
+          "Behavior",
           "LengthFieldBasedFrameDecoder",
           "Origin",
           "ApplicationRunner",

@@ -11,7 +11,7 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.kringle.common.Failure;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;

@@ -12,7 +12,7 @@ import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.common.Result;
 import io.kringle.common.access.Role;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.TypeRegistry;

@@ -17,7 +17,7 @@ import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
-import io.kringle.entities.actors.ActorEntity;
+import io.kringle.entities.ActorEntity;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Await;

@@ -1,4 +1,4 @@
-package io.kringle.entities.actors;
+package io.kringle.entities;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
