@@ -27,6 +27,17 @@
     </sequential>
   </macrodef>
 
+  <!-- Rewrites links in the documents of the archive. -->
+  <macrodef name="relink">
+    <attribute name="match"/>
+    <attribute name="replace"/>
+    <sequential>
+      <replaceregexp match="@{match}" replace="@{replace}" flags="g" encoding="UTF-8">
+        <fileset dir="${home}" includes="**/*.md"/>
+      </replaceregexp>
+    </sequential>
+  </macrodef>
+
   <target name="platform">
     <condition property="host.os" value="macos">
       <os family="mac"/>
@@ -67,8 +78,24 @@
 
     <copy todir="${home}">
       <fileset dir="${root}/tools/dist/src/main/dist"/>
-      <fileset dir="${root}" includes="LICENSE CHANGELOG.md"/>
+      <fileset dir="${root}" includes="LICENSE *.md docs/** samples/**" excludes="**/target/**"/>
     </copy>
+    <copy todir="${home}/conf/reference">
+      <fileset dir="${root}" includes="*/src/main/resources/reference.conf */*/src/main/resources/reference.conf"/>
+      <regexpmapper from="([^/]+)/src/main/resources/reference\.conf$" to="\1.conf" handledirsep="true"/>
+    </copy>
+    <!-- Links to files that have moved follow them. Links to sources that the archive lacks become text. -->
+    <relink match="\]\(((?:\.\./)*)tools/dist/src/main/dist/" replace="](\1"/>
+    <relink match="\]\(((?:\.\./)*)(?:[\w-]+/)?([\w-]+)/src/main/resources/reference\.conf\)"
+            replace="](\1conf/reference/\2.conf)"/>
+    <relink match="\[([^\[\]]*)\]\((?:\.\./)*(?!samples/)((?:\.ci|tools|[\w/-]+/src)/[^)]*)\)"
+            replace="\1 (`\2` in the repository)"/>
+    <mkdir dir="${home}/completion"/>
+    <java classname="io.kringle.cli.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true"
+          output="${home}/completion/kringle.bash" logError="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <arg line="completion bash"/>
+    </java>
     <!-- Missing in an offline build, in which its plugin does not run. -->
     <copy todir="${home}" file="${target}/sbom.json" failonerror="false"/>
     <copy todir="${home}/lib" file="${root}/cli/src/main/bash/launcher.sh"/>

@@ -40,62 +40,82 @@ import java.util.stream.Stream;
 
 /** Lists the top-level commands. Each is a class or, if it has no state, a static method. */
 final class Commands {
-  /** The commands, in the order of the help. */
-  static final List<Object> ALL =
+  /** Commands with a common purpose, which the help lists under one heading. */
+  record Group(String heading, List<Object> commands) {}
+
+  /** The commands, in the order of the help. The first group is all that a newcomer needs. */
+  static final List<Group> GROUPS =
       List.of(
-          DemoCommand.class,
-          NodeCommand.class,
-          method(NodeCommands.class, "leave"),
-          RebalanceCommand.class,
-          StatusCommand.class,
-          ClientsCommand.class,
-          method(NodeCommands.class, "ring"),
-          method(NodeCommands.class, "locate"),
-          ArcCommand.class,
-          CollectionCommand.class,
-          BackupCommand.class,
-          RestoreCommand.class,
-          NodeKeyCommand.class,
-          RingKeyCommand.class,
-          TokenCommand.class,
-          method(StoreCommands.class, "get"),
-          method(StoreCommands.class, "put"),
-          method(StoreCommands.class, "delete"),
-          method(StoreCommands.class, "increment"),
-          method(StoreCommands.class, "expiry"),
-          method(StoreCommands.class, "fence"),
-          TransactCommand.class,
-          ScanCommand.class,
-          method(StoreCommands.class, "count"),
-          LoadCommand.class,
-          WatchCommand.class,
-          CacheCommand.class,
-          method(TopicCommands.class, "publish"),
-          SubscribeCommand.class,
-          TopicCommand.class,
-          method(TopicCommands.class, "anycast"),
-          method(TopicCommands.class, "broadcast"),
-          method(TopicCommands.class, "flood"),
-          method(CallCommands.class, "call"),
-          method(CallCommands.class, "serve"),
-          EntityCommand.class,
-          TaskCommand.class,
-          QueueCommand.class,
-          ScheduleCommand.class,
-          SagaCommand.class,
-          LeaseCommand.class,
-          PoolCommand.class,
-          SingletonCommand.class,
-          BlobCommand.class,
-          PeersCommand.class,
-          SimCommand.class,
-          HelpCommand.class,
-          CompletionCommand.class);
+          group(
+              "Get started",
+              DemoCommand.class,
+              NodeCommand.class,
+              StatusCommand.class,
+              method(StoreCommands.class, "put"),
+              method(StoreCommands.class, "get")),
+          group(
+              "Work with records and files",
+              method(StoreCommands.class, "delete"),
+              ScanCommand.class,
+              method(StoreCommands.class, "count"),
+              WatchCommand.class,
+              method(StoreCommands.class, "increment"),
+              method(StoreCommands.class, "expiry"),
+              TransactCommand.class,
+              LoadCommand.class,
+              CacheCommand.class,
+              BlobCommand.class),
+          group(
+              "Send and receive messages",
+              method(TopicCommands.class, "publish"),
+              SubscribeCommand.class,
+              TopicCommand.class,
+              method(TopicCommands.class, "anycast"),
+              method(TopicCommands.class, "broadcast"),
+              method(TopicCommands.class, "flood")),
+          group(
+              "Run tasks and services",
+              TaskCommand.class,
+              QueueCommand.class,
+              ScheduleCommand.class,
+              SagaCommand.class,
+              method(CallCommands.class, "call"),
+              method(CallCommands.class, "serve"),
+              EntityCommand.class),
+          group(
+              "Coordinate processes",
+              LeaseCommand.class,
+              PoolCommand.class,
+              SingletonCommand.class,
+              method(StoreCommands.class, "fence")),
+          group(
+              "Inspect a ring",
+              method(NodeCommands.class, "ring"),
+              method(NodeCommands.class, "locate"),
+              ClientsCommand.class,
+              PeersCommand.class),
+          group(
+              "Maintain and repair a ring",
+              BackupCommand.class,
+              RestoreCommand.class,
+              method(NodeCommands.class, "leave"),
+              RebalanceCommand.class,
+              ArcCommand.class,
+              CollectionCommand.class),
+          group("Control access", TokenCommand.class, RingKeyCommand.class, NodeKeyCommand.class),
+          group("Other commands", SimCommand.class, CompletionCommand.class, HelpCommand.class));
+
+  static final List<Object> ALL =
+      GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
   /** These commands describe all others. */
   private static final List<Object> NEED_ALL = List.of(HelpCommand.class, CompletionCommand.class);
 
   private Commands() {}
+
+  private static Group group(String heading, Object... commands) {
+    return new Group(heading, List.of(commands));
+  }
 
   private static Method method(Class<?> owner, String name) {
     return Stream.of(owner.getDeclaredMethods())
@@ -119,7 +139,7 @@ final class Commands {
     return ALL;
   }
 
-  private static boolean isNamed(Object command, String name) {
+  static boolean isNamed(Object command, String name) {
     return command instanceof Method method
         ? method.getName().equalsIgnoreCase(name)
         : ((Class<?>) command).getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command");

@@ -9,9 +9,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints the help of a command or subcommand. */
-@Command(
-    name = "help",
-    description = "Show the help of a command, such as 'help put' or 'help arc recover'.")
+@Command(name = "help", description = "Show the help of a command, with examples.")
 final class HelpCommand implements Runnable {
   @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command.")
   private List<String> path = List.of();

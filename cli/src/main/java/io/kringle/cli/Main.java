@@ -28,7 +28,7 @@ import picocli.CommandLine.ParseResult;
       "",
       "Exit codes: 0 done, 1 failed, 2 bad usage, 3 not found, 4 version conflict,",
       "5 unavailable, 130 Ctrl-C, 137 killed or out of memory, 141 closed pipe.",
-      "Run 'kringle COMMAND --help' for the help of a command."
+      "Run 'kringle help COMMAND' for the options and examples of a command."
     })
 public final class Main {
   private Main() {}
@@ -105,6 +105,7 @@ public final class Main {
       SimCommand.addWorkloads(Objects.requireNonNull(kringle.getSubcommands().get("sim")));
     }
     addHelpOptions(kringle);
+    HelpLayout.applyTo(kringle);
     return kringle
         .registerConverter(Duration.class, new DurationConverter())
         .setCaseInsensitiveEnumValuesAllowed(true)

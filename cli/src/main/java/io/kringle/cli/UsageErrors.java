@@ -16,6 +16,11 @@ final class UsageErrors {
   static int report(ParameterException error, String message) {
     CommandLine line = error.getCommandLine();
     PrintWriter err = line.getErr();
+    if (line.getParent() == null && line.getParseResult().originalArgs().isEmpty()) {
+      line.usage(err);
+      return Exit.USAGE;
+    }
+
     Optional<String> command = unknownCommand(error);
     if (command.isPresent()) {
       err.println("kringle: unknown command '" + TerminalEscapes.text(command.get()) + "'");

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Write all data of a running ring to a file. Requires the role admin.",
+      "Write all data of a running ring to a file.",
+      "Requires the role admin.",
       "Each arc (key range) is copied as a consistent snapshot, but different arcs are"
           + " copied at different times. The backup file appears only when it is complete, and"
           + " only its owner can read it. The command exits 1 if any data could not be copied."

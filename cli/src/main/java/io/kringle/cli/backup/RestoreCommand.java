@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Fill an empty ring of any size from a backup. Requires the role admin.",
+      "Fill an empty ring of any size from a backup.",
+      "Requires the role admin.",
       "The whole file is verified before anything is written. The ring is closed to clients until"
           + " the restore is finished; after an interruption, repeat the same command."
     })

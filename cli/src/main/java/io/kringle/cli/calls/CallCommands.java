@@ -27,10 +27,12 @@ public final class CallCommands {
   private CallCommands() {}
 
   @Command(
-      description =
-          "Call a service on the node that owns a key, and print the response; exit 3 if"
-              + " that node has no such service. If the service reports an expected"
-              + " (application-level) error, print the error's body and exit 6.")
+      description = {
+        "Call a service on the node that owns a key.",
+        "Prints the response. Exits with 3 if that node has no such service. If the service"
+            + " reports an expected (application-level) error, prints the error's body and exits"
+            + " with 6."
+      })
   static void call(
       @Mixin ClientOptions node,
       @Parameters(index = "0", paramLabel = "SERVICE", description = "The name of the service.")
@@ -79,7 +81,8 @@ public final class CallCommands {
 
   @Command(
       description = {
-        "Provide a service by running a command for each request, until interrupted.",
+        "Provide a service by running a command for each request.",
+        "Runs until interrupted.",
         "The command reads the request from standard input and writes the response to standard"
             + " output. If it exits with a non-zero code, the caller gets an error with the end of"
             + " its standard error.",

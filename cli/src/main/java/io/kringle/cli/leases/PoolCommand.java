@@ -15,8 +15,10 @@ import picocli.CommandLine.Parameters;
 /** Adds, removes and lists the resources of pools. */
 @Command(
     name = "pool",
-    description =
-        "Manage resource pools: sets of named resources, each leased to one client at a time.")
+    description = {
+      "Manage pools of resources that clients lease.",
+      "A pool is a set of named resources, each leased to one client at a time."
+    })
 public final class PoolCommand {
   static final class ResourceNames {
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")

@@ -17,9 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists the clients of a ring, and summarizes them for {@link StatusCommand}. */
-@Command(
-    name = "clients",
-    description = "List the clients of the ring, with their names, versions and tokens.")
+@Command(name = "clients", description = "List the clients, with their names, versions and tokens.")
 public final class ClientsCommand implements Runnable {
   /** The maximum number of rows in a summary. */
   static final int SUMMARY_ROWS = 10;

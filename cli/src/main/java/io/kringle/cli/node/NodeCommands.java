@@ -29,16 +29,21 @@ public final class NodeCommands {
   private NodeCommands() {}
 
   @Command(
-      description =
-          "Show all nodes with their names, tags and the key ranges that they own, and all arcs"
-              + " (replicated key ranges) with the nodes that store them.")
+      description = {
+        "Show all nodes, and the key ranges that they own and store.",
+        "Nodes are listed with their names and tags, and arcs (replicated key ranges) with the"
+            + " nodes that store them."
+      })
   static void ring(@Mixin ClientOptions node) {
     RingJson.Ring ring = RingPages.read(node.client());
     node.print(ring, RingDiagram.of(ring));
   }
 
   @Command(
-      description = "Show the id and arc of a key, its daddy node (the leader) and its replicas.")
+      description = {
+        "Show the nodes that store a key.",
+        "Prints the id and arc of the key, its daddy node (the leader) and its replicas."
+      })
   static void locate(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "KEY", description = "The key.") String key) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebalance",
     description = {
-      "Even out the nodes' shares of the keys, by moving nodes to other ids.",
+      "Even out the nodes' shares of the keys, by changing their ids.",
       "Prints a plan. With --apply, one node at a time hands over its data and joins with its new"
           + " id. If this command is interrupted, the current move continues; run it again for the"
           + " others."

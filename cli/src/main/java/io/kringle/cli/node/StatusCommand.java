@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Show all members and clients, and whether a node may be taken away now.",
+      "Show the nodes of the ring, and what needs action.",
       "Exits with 0 only if any one node can be lost without losing data or availability, with 1 if"
           + " there is a problem or a risk, and with 5 if some keys are unavailable or no node can"
           + " be reached."

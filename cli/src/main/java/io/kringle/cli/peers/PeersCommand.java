@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 /** Lists the peers of a node, after remembering or forgetting one. */
 @Command(
     name = "peers",
-    description = "List a node's peers: direct, punched or relayed, and their round trips.")
+    description = {
+      "List a node's peers, and how it reaches them.",
+      "Shows the path to each peer (direct, punched or relayed) and its round trip."
+    })
 public final class PeersCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ring-key",
     description = {
-      "Manage the ring key: the private key that signs the certificates with which nodes join a"
-          + " ring.",
+      "Manage the ring key, and admit nodes with it.",
+      "The ring key is the private key that signs the certificates with which nodes join a ring.",
       "An operator keeps the ring key; no node needs it. See docs/security.md."
     },
     subcommands = {

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scan",
     description = {
-      "List the keys that have a value, one per line, in the order of their UTF-8 bytes.",
+      "List the keys that have a value.",
+      "Prints one key per line, in the order of their UTF-8 bytes.",
       "Keys are escaped: \\n for a newline, \\t for a tab, \\\\ for a backslash, and"
           + " for example \\u001b for other control characters. With --json, each line is a"
           + " whole record, which 'kringle load' can import."

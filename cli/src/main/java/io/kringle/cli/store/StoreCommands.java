@@ -34,7 +34,8 @@ public final class StoreCommands {
 
   @Command(
       description = {
-        "Print the value of a key; exit 3 if it has none.",
+        "Print the value of a key.",
+        "Exits with 3 if the key has no value.",
         "The bytes are printed unchanged. A newline is appended only on a terminal."
       })
   static void get(
@@ -62,8 +63,10 @@ public final class StoreCommands {
   }
 
   @Command(
-      description =
-          "Store a value under a key; exit 4 if --if-version or --if-absent is not satisfied.")
+      description = {
+        "Store a value under a key.",
+        "Exits with 4 if --if-version or --if-absent is not satisfied."
+      })
   static void put(
       @Mixin ClientOptions node,
       @Mixin FenceOption fence,
@@ -103,7 +106,8 @@ public final class StoreCommands {
 
   @Command(
       description = {
-        "Delete a key; exit 3 if it has no value, 4 if --if-version does not match.",
+        "Delete a key, or all keys with a prefix.",
+        "Exits with 3 if the key has no value, and with 4 if --if-version does not match.",
         "With --prefix, delete keys page by page and print their number. This is not atomic; repeat"
             + " the command if it is interrupted."
       })
@@ -163,7 +167,10 @@ public final class StoreCommands {
   }
 
   @Command(
-      description = "Add to a counter and print its new value. A key without a value counts as 0.")
+      description = {
+        "Add to a counter and print its new value.",
+        "A key without a value counts as 0."
+      })
   static void increment(
       @Mixin ClientOptions node,
       @Mixin FenceOption fence,
@@ -201,7 +208,10 @@ public final class StoreCommands {
   }
 
   @Command(
-      description = "Print, set or remove the time to live of a key; exit 3 if it has no value.")
+      description = {
+        "Print, set or remove the time to live of a key.",
+        "Exits with 3 if the key has no value."
+      })
   static void expiry(
       @Mixin ClientOptions node,
       @Mixin FenceOption fence,
@@ -243,9 +253,10 @@ public final class StoreCommands {
 
   /** The fence of a key is the newest token that it has seen, and the minimum for later writes. */
   @Command(
-      description =
-          "Print, raise or remove the highest fencing token recorded for a key; exit 3 if"
-              + " there is none.")
+      description = {
+        "Print, raise or remove the highest fencing token of a key.",
+        "Exits with 3 if no token is recorded for the key."
+      })
   static void fence(
       @Mixin ClientOptions node,
       @ArgGroup @Nullable FenceChange change,

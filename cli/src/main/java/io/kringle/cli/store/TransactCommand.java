@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "transact",
     description = {
-      "Check versions, and read and write several keys atomically; exit 4 if a condition fails.",
+      "Check versions, and read and write several keys atomically.",
+      "Exits with 4 if a condition fails.",
       "The JSON has the form {\"if\": [{\"key\": K, \"version\": V}], \"then\": [{\"put\": K,"
           + " \"value\": TEXT}, {\"delete\": K}, {\"get\": K}]}. Version 0 means that the key has"
           + " no value.",

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = {
-      "Print the current value of a key, or of all keys with a prefix, and then each change, until"
-          + " interrupted.",
+      "Print the changes of a key, or of all keys with a prefix.",
+      "Prints the current values first, and runs until interrupted.",
       "Each line has the version, the key (with control characters escaped), and the"
           + " value or 'deleted'. A line 'reset' means that the watch starts over, as after a lost"
           + " connection: forget all earlier lines. All current values follow."

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Lists, describes, configures and deletes topics. */
 @Command(
     name = "topic",
-    description = "List, describe and delete topics; manage retention and dead letters.",
+    description = "List and delete topics; manage retention and dead letters.",
     subcommands = {TopicCommand.Retain.class, TopicCommand.DeadLetters.class})
 public final class TopicCommand {
   @Command(

@@ -43,9 +43,10 @@ public final class TopicCommands {
   }
 
   @Command(
-      description =
-          "Send a message to one subscriber of a topic and print the reply; exit 3 if no subscriber"
-              + " accepts the message.")
+      description = {
+        "Send a message to one subscriber and print the reply.",
+        "Exits with 3 if no subscriber of the topic accepts the message."
+      })
   static int anycast(
       @Mixin ClientOptions node,
       @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.") String topic,
@@ -107,7 +108,7 @@ public final class TopicCommands {
     return result.replies().size() == acceptors.get() ? Exit.DONE : Exit.NOT_FOUND;
   }
 
-  @Command(description = "Send a message to every node, and print how many nodes received it.")
+  @Command(description = {"Send a message to every node.", "Prints how many nodes received it."})
   static void broadcast(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "MESSAGE", description = "The message.") String message,

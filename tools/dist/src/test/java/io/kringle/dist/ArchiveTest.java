@@ -132,6 +132,37 @@ final class ArchiveTest {
   }
 
   @Test
+  void containsTheGuidesAndEveryFileThatTheyLinkTo() throws IOException {
+    Pattern link = Pattern.compile("(?:]\\(|src=\")(?!https?:)([^)#\"]+)");
+    List<Path> targets = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(home)) {
+      for (Path document : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        link.matcher(Files.readString(document).replaceAll("(?s)```.*?```", ""))
+            .results()
+            .forEach(match -> targets.add(document.resolveSibling(match.group(1)).normalize()));
+      }
+    }
+
+    assertThat(targets)
+        .contains(
+            home.resolve("README.md"),
+            home.resolve("docs/getting-started.md"),
+            home.resolve("conf/reference/tasks.conf"),
+            home.resolve("deploy/chart/values.yaml"));
+    assertThat(targets).filteredOn(target -> !Files.exists(target)).isEmpty();
+  }
+
+  @Test
+  void bashCompletesCommands() throws Exception {
+    String script =
+        "source \"$0\"; COMP_WORDS=(kringle task ret); COMP_CWORD=2; COMP_LINE='kringle task ret';"
+            + " _complete_kringle; echo \"${COMPREPLY[@]}\"";
+
+    assertThat(succeed("bash", "-c", script, home.resolve("completion/kringle.bash").toString()))
+        .isEqualTo("retry\n");
+  }
+
+  @Test
   void everyLibraryHasANotice() throws IOException {
     List<String> prefixes =
         Pattern.compile("`([\\w-]+-)`")
