@@ -57,8 +57,10 @@ public final class KeyIndex {
     }
   }
 
-  private boolean hasRecords(Arc arc) {
-    return !node.storage.scan(arc, Optional.empty(), 1).isEmpty();
+  /** Does not wait for the disk, because a needless pass over the index runs in the background. */
+  private boolean mayHaveRecords(Arc arc) {
+    return !node.storage.isCached(reader -> reader.scan(arc, Optional.empty(), 1))
+        || !node.storage.scan(arc, Optional.empty(), 1).isEmpty();
   }
 
   /** Stores records that were copied from another replica. */
@@ -87,7 +89,7 @@ public final class KeyIndex {
 
   /** Removes the records of an arc. Their keys are spread over the index, so they go later. */
   public void removeRecords(ArcStorage.Batch batch, Arc arc) {
-    if (hasRecords(arc)) {
+    if (mayHaveRecords(arc)) {
       batch.putKey(STALE);
       boolean isFull = dropped.size() == MAX_DROPPED;
       if (isFull) {

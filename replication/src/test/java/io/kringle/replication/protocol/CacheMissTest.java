@@ -155,6 +155,16 @@ final class CacheMissTest {
   }
 
   @Test
+  void replicasAreRemovedWithoutBlocking() {
+    cold(
+        () -> {
+          cluster.grow(6);
+          cluster.run(Duration.ofSeconds(30));
+        });
+    assertThat(cluster.replicasAgree()).isTrue();
+  }
+
+  @Test
   void laggingFollowerIsCaughtUpFromTheLogWithoutBlocking() {
     Cluster.Node leader = leaderOf("k1");
     cluster.partition(
