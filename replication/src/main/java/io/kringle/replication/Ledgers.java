@@ -116,10 +116,13 @@ public interface Ledgers {
 
   /**
    * Runs an action once {@link #readLocal} need not wait for the disk, which is usually within the
-   * call. The action is dropped if too many others wait.
+   * call.
+   *
+   * @return false if too many others wait, so that the action never runs
    */
-  default void prefetchLocal(Id ledger, long after, Runnable then) {
+  default boolean prefetchLocal(Id ledger, long after, Runnable then) {
     then.run();
+    return true;
   }
 
   /** Adds a listener. Every listener hears of every ledger, and ignores those of other features. */

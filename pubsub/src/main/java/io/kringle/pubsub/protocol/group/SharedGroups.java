@@ -96,6 +96,7 @@ public final class SharedGroups {
     if (dispatchers.containsKey(report.name())) {
       serve(report, responder);
     } else {
+      // If too many reads wait, the request is dropped, and times out at the member.
       context.ledgers().prefetchLocal(report.name().ledger(), 0, () -> serve(report, responder));
     }
   }

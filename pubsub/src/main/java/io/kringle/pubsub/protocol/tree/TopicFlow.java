@@ -79,12 +79,17 @@ final class TopicFlow {
     return context.world().now() - usedAt <= BUSY_BEATS * TopicsConfig.BEAT.toNanos();
   }
 
+  /**
+   * Returns the number after which {@link #readLedger} starts. A new root begins at the end, and so
+   * has no use for the oldest messages, which may be on disk.
+   */
+  long readFrom() {
+    return log.hasBegun() ? log.last() : Long.MAX_VALUE;
+  }
+
   /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
   boolean readLedger() {
-    // A new root begins at the end, and so has no use for the oldest messages, which may be on
-    // disk.
-    Optional<Ledgers.Page> page =
-        context.ledgers().readLocal(key, log.hasBegun() ? log.last() : Long.MAX_VALUE);
+    Optional<Ledgers.Page> page = context.ledgers().readLocal(key, readFrom());
     page.ifPresent(some -> enter(some.epochs()));
     page.filter(some -> !log.hasBegun()).ifPresent(some -> log.begin(some.last()));
     while (page.filter(some -> log.last() < some.last()).isPresent()) {

@@ -40,10 +40,12 @@ public final class TopicNode {
   private final Subscribers subscribers;
   private final ParentLink up;
   private final TopicFlow flow;
+  private final RootLoader loader;
   private boolean isRoot;
   private int turn;
 
-  TopicNode(TopicsContext context, DurableSubscriptions durables, String name) {
+  TopicNode(TopicsContext context, DurableSubscriptions durables, RootLoader loader, String name) {
+    this.loader = loader;
     this.context = context;
     this.name = name;
     this.key = Id.ofKey(name);
@@ -105,15 +107,13 @@ public final class TopicNode {
   }
 
   /**
-   * Makes this node the root if it leads the ledger; otherwise ensures that it has or seeks a
-   * parent.
+   * Makes this node the root if it leads the ledger, once the ledger's end is in memory; otherwise
+   * ensures that it has or seeks a parent.
    */
   public void updateRole() {
     if (context.ledgers().leads(key)) {
       if (!isRoot) {
-        up.leave();
-        isRoot = true;
-        beginAsRoot();
+        loader.add(this);
       }
     } else if (isRoot) {
       isRoot = false;
@@ -123,8 +123,17 @@ public final class TopicNode {
     }
   }
 
+  long readFrom() {
+    return flow.readFrom();
+  }
+
   /** If the ledger is damaged, no subscriber is confirmed until another node leads it. */
-  private void beginAsRoot() {
+  void becomeRootIfLeading() {
+    if (isRoot || !context.ledgers().leads(key)) {
+      return;
+    }
+    up.leave();
+    isRoot = true;
     if (!flow.readLedger()) {
       isRoot = false;
     } else if (isRoot) {
@@ -134,6 +143,8 @@ public final class TopicNode {
 
   /** Forwards committed items as the root, and returns the number of subscribers. */
   int appended(List<Ledgers.Item> items) {
+    // The append has brought the ledger's end into memory.
+    becomeRootIfLeading();
     updateRole();
     if (isRoot) {
       flow.appended(items);
@@ -304,6 +315,7 @@ public final class TopicNode {
   }
 
   void end() {
+    loader.remove(this);
     up.leave();
     log.history().clear();
     log.dropEarly();

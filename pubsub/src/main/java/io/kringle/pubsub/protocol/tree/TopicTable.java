@@ -28,6 +28,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;
+  private final RootLoader loader;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
   private final Map<Id, TopicNode> byKey = new HashMap<>();
   private boolean ticking;
@@ -35,6 +36,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   public TopicTable(TopicsContext context, DurableSubscriptions durables) {
     this.durables = durables;
     this.context = context;
+    this.loader = new RootLoader(context.ledgers());
   }
 
   public @Nullable TopicNode find(String name) {
@@ -56,7 +58,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     if (known != null || topics.size() >= capacity()) {
       return known;
     }
-    TopicNode topic = new TopicNode(context, durables, name);
+    TopicNode topic = new TopicNode(context, durables, loader, name);
     topics.put(name, topic);
     byKey.put(topic.key(), topic);
     tickLater();

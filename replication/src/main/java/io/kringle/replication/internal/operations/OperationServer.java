@@ -182,11 +182,11 @@ public final class OperationServer {
   }
 
   /** Runs an action once a {@link #ledgerPage} is in memory; never, if too many requests wait. */
-  void prefetchLedger(Id ledger, long after, Runnable then) {
+  boolean prefetchLedger(Id ledger, long after, Runnable then) {
     Reads page =
         from ->
             replica(ledger).ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
-    node.waiting.inAnyOrder(0, page, then);
+    return node.waiting.inAnyOrder(0, page, then);
   }
 
   /** Returns the applied index of the local replica of an id. */

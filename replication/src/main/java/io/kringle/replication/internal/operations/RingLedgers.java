@@ -172,8 +172,8 @@ public final class RingLedgers implements Ledgers {
   }
 
   @Override
-  public void prefetchLocal(Id ledger, long after, Runnable then) {
-    server.prefetchLedger(ledger, after, then);
+  public boolean prefetchLocal(Id ledger, long after, Runnable then) {
+    return server.prefetchLedger(ledger, after, then);
   }
 
   @Override
