@@ -6,6 +6,9 @@ package io.kringle.replication;
  */
 @FunctionalInterface
 public interface ItemLoader {
+  /** The number of collections whose states one dry run may cover, as its loads are limited. */
+  int MAX_STATES = 64;
+
   /**
    * Returns whether the activity may run now. If not, {@code retry} runs in a later step, unless
    * the retry of an earlier call is still due.

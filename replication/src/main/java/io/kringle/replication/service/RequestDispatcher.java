@@ -34,6 +34,9 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   private final Alarm load;
   private final ItemLoader loader;
 
+  /** The number of fixed collections that were visited since the latest change of leadership. */
+  private int visited;
+
   RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
     this.host = host;
     this.definition = definition;
@@ -106,19 +109,27 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   public void onLeadershipChanged() {
     states.dropEndedTerms();
     if (!definition.fixed.isEmpty()) {
+      visited = 0;
       load.within(Duration.ZERO);
     }
   }
 
   private void loadFixed() {
-    if (loader.isLoaded(() -> forEachUrgent(states::prefetchState), this::loadFixed)) {
-      forEachUrgent(states::load);
+    List<Id> all = definition.fixed;
+    while (visited < all.size()) {
+      List<Id> next = all.subList(visited, Math.min(all.size(), visited + ItemLoader.MAX_STATES));
+      if (!loader.isLoaded(() -> forEachUrgent(next, states::prefetchState), this::loadFixed)) {
+        return;
+      }
+      visited += next.size();
+      forEachUrgent(next, states::load);
     }
+    definition.afterLoadingAtOnce.run();
   }
 
   /** Visits the collections whose states are built when their terms start. */
-  private void forEachUrgent(Consumer<Id> action) {
-    for (Id id : definition.fixed) {
+  private void forEachUrgent(List<Id> collections, Consumer<Id> action) {
+    for (Id id : collections) {
       host.collections
           .term(id)
           .filter(term -> definition.isLoadedAtOnce.test(new StoredItems(host, id), term))

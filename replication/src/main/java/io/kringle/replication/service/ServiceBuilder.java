@@ -44,6 +44,7 @@ public final class ServiceBuilder<S extends ServiceState> {
       (items, recoveries) -> Collections.emptyMap();
   List<Id> fixed = List.of();
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
+  Runnable afterLoadingAtOnce = () -> {};
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
   BiConsumer<LeaderRequest<?>, ItemPrefetcher> requestReads = (request, items) -> {};
   BiConsumer<Id, LeaderRequest<?>> otherReads = (collection, request) -> {};
@@ -225,6 +226,12 @@ public final class ServiceBuilder<S extends ServiceState> {
   public ServiceBuilder<S> only(List<Id> ids, BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce) {
     fixed = List.copyOf(ids);
     this.isLoadedAtOnce = isLoadedAtOnce;
+    return this;
+  }
+
+  /** Sets an action that follows each change of leadership, once {@link #only} has built states. */
+  public ServiceBuilder<S> afterLoadingAtOnce(Runnable action) {
+    afterLoadingAtOnce = action;
     return this;
   }
 

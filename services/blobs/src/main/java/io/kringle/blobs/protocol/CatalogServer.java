@@ -25,6 +25,7 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -64,12 +65,16 @@ final class CatalogServer {
   private final IntConsumer promptSelf;
   private final ReplicatedService<CatalogLeader> leaders;
   private final CatalogClient catalog;
+  private final ItemLoader loader;
 
   /** The term in which each shard was loaded, or was found to have no items. */
   private final Map<Integer, LeaderTerm> examined = new HashMap<>();
 
   /** The term in which all shards of an arc were examined. */
   private final BoundedMap<Arc, LeaderTerm> servedArcs = new BoundedMap<>(Shards.COUNT);
+
+  /** Where {@link #examineAll} continues after a load. */
+  private int nextShard;
 
   private boolean isEnabled;
   private boolean isTicking;
@@ -81,6 +86,7 @@ final class CatalogServer {
     this.node = node;
     this.nodes = nodes;
     this.promptSelf = promptSelf;
+    loader = node.services().newLoader();
     leaders =
         ReplicatedService.of(CollectionKind.BLOBS, this::load)
             .command(BlobMessage.BeginPut.class, this::begin)
@@ -96,6 +102,7 @@ final class CatalogServer {
             .idempotent(Report.class, CatalogLeader::report)
             .idempotent(Heartbeat.class, this::heartbeat)
             .only(Shards.COLLECTIONS, (items, term) -> isEnabled && !items.page("", 1).isEmpty())
+            .afterLoadingAtOnce(this::examineAll)
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .prefetchOthers(this::prefetchRun)
             .describedAs(items -> "a shard of the blob catalog")
@@ -177,18 +184,52 @@ final class CatalogServer {
     return term;
   }
 
+  /** Makes the dry run of {@link #examine}. Even the term of a shard may be read from disk. */
+  private void prefetchShard(int shard) {
+    Id collection = Shards.collection(shard);
+    if (leaders.term(collection).filter(term -> !term.equals(examined.get(shard))).isPresent()
+        && leaders.hasItems(collection)) {
+      leaders.prefetch(collection);
+    }
+  }
+
+  private boolean isInMemory(int shard) {
+    return node.services().newLoader().isLoaded(() -> prefetchShard(shard), () -> {});
+  }
+
+  /** Examines all shards. Returns false if some are on disk; they are then examined later. */
+  private boolean examineAll() {
+    nextShard = 0;
+    return isEnabled && examineRest();
+  }
+
+  private boolean examineRest() {
+    while (nextShard < Shards.COUNT) {
+      int from = nextShard;
+      int to = Math.min(Shards.COUNT, from + ItemLoader.MAX_STATES);
+      Runnable dryRun = () -> IntStream.range(from, to).forEach(this::prefetchShard);
+      if (!loader.isLoaded(dryRun, this::examineRest)) {
+        return false;
+      }
+      nextShard = to;
+      IntStream.range(from, to).forEach(this::examine);
+    }
+    return true;
+  }
+
   /** The consecutive shards of one arc, and the states of those that may have anything. */
   private record Run(int lastShard, List<CatalogLeader> states) {}
 
   /**
    * Returns the shards from that of a request on. They share one log, so the proof of leadership
-   * for the request holds for all of them.
+   * for the request holds for all of them. The run ends before a shard that is still on disk, and
+   * the sender continues there.
    */
   private Run runFrom(CatalogLeader addressed, int maxShard) {
     int first = addressed.shard();
     Optional<LeaderTerm> term = examine(first);
     int end = first + 1;
-    while (end <= maxShard && term.isPresent() && examine(end).equals(term)) {
+    while (end <= maxShard && term.isPresent() && continuesRun(end, term.get())) {
       end++;
     }
     int last = end - 1;
@@ -198,6 +239,11 @@ final class CatalogServer {
             .filter(each -> each.shard() >= first && each.shard() <= last)
             .sorted(Comparator.comparingInt(CatalogLeader::shard))
             .toList());
+  }
+
+  private boolean continuesRun(int shard, LeaderTerm term) {
+    return (term.equals(examined.get(shard)) || isInMemory(shard))
+        && examine(shard).equals(Optional.of(term));
   }
 
   /** Makes the dry run of {@link #runFrom}. */
@@ -217,9 +263,7 @@ final class CatalogServer {
         if (!leaders.term(collection).equals(term)) {
           return;
         }
-        if (leaders.hasItems(collection)) {
-          leaders.prefetch(collection);
-        }
+        prefetchShard(shard);
       }
     }
   }
@@ -287,7 +331,7 @@ final class CatalogServer {
 
   /**
    * Whether this node has just handed over blobs, or knows of a shard that no other node leads and
-   * that it does not serve. Loads the shards that it does serve.
+   * that it does not serve. A shard that is still on disk is not served.
    */
   private boolean isChangingLeader() {
     Id self = node.ring().self().id();
@@ -303,18 +347,22 @@ final class CatalogServer {
   private boolean serves(Arc arc) {
     int near = Shards.at(arc.from());
     int first = arc.contains(Shards.collection(near)) ? near : (near + 1) % Shards.COUNT;
-    Optional<LeaderTerm> term = leaders.term(Shards.collection(first));
+    if (!arc.contains(Shards.collection(first))) {
+      return true;
+    }
+    Optional<LeaderTerm> term = isInMemory(first) ? examine(first) : Optional.empty();
     if (term.isPresent() && term.equals(servedArcs.find(arc))) {
       return true;
     }
-    long unserved =
-        IntStream.range(0, Shards.COUNT)
-            .filter(shard -> arc.contains(Shards.collection(shard)) && examine(shard).isEmpty())
-            .count();
-    if (unserved == 0) {
+    boolean servesAll =
+        examineAll()
+            && IntStream.range(0, Shards.COUNT)
+                .filter(shard -> arc.contains(Shards.collection(shard)))
+                .allMatch(shard -> examine(shard).isPresent());
+    if (servesAll) {
       term.ifPresent(current -> servedArcs.putNewest(arc, current));
     }
-    return unserved == 0;
+    return servesAll;
   }
 
   private Census census() {

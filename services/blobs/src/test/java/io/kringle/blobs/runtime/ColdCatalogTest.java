@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
 import io.kringle.blobs.messages.Shards;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.testing.SimulatedMisses;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,37 @@ class ColdCatalogTest extends BlobRing {
     run(15);
 
     assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+  }
+
+  @Test
+  void aTermWithManyShardsInUseStartsWithoutBlocking() {
+    start(1, 1);
+    IntStream.range(0, 600)
+        .mapToObj(i -> at(0).put(Path.of("blob " + i), BlobOptions.DEFAULT))
+        .toList()
+        .forEach(this::get);
+    SimulatedMisses.restartCold(ring);
+    long readsAtStart = SimulatedMisses.blockingReads(ring);
+
+    run(12);
+
+    assertThat(risks()).noneMatch(risk -> risk.contains("accounted for"));
+    assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+  }
+
+  @Test
+  void aHealthReportDoesNotWaitForShardsOnDisk() {
+    start(1, 1);
+    IntStream.range(0, 20).forEach(i -> put(0, "blob " + i));
+    SimulatedMisses.restartCold(ring);
+    ServiceHost host = SimulatedMisses.services(ring, 0);
+    ring.await(() -> host.collections().term(Shards.collection(0)).isPresent(), LIMIT);
+    long readsAtStart = SimulatedMisses.blockingReads(ring);
+
+    List<String> risks = risks();
+
+    assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+    assertThat(risks).anyMatch(risk -> risk.contains("not yet accounted for"));
   }
 
   @Test
