@@ -36,7 +36,12 @@ final class ColdBacklogTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private final SimulatedRing<Kringle> ring =
-      SimulatedRing.builder().nodes(3).seed(1).inlineHandlers().start();
+      SimulatedRing.builder()
+          .nodes(3)
+          .seed(1)
+          .set("tasks.max-retained", "300")
+          .inlineHandlers()
+          .start();
   private final List<Integer> started = new ArrayList<>();
   private long readsAtStart;
 
@@ -88,6 +93,43 @@ final class ColdBacklogTest {
 
     assertThat(started).isEmpty();
     assertThat(get(queue().status()).waiting()).isZero();
+  }
+
+  @Test
+  void anEnqueueExpiresTheHoldersOfItsKeys() {
+    IntFunction<TaskOptions> holder =
+        number -> TaskOptions.DEFAULT.lane("lane-" + number).unique("key").expireAfter("20s");
+    enqueue(20, 100, holder);
+    enqueue(20, 100, number -> TaskOptions.DEFAULT.lane("lane-" + number));
+    restartCold();
+
+    enqueue(20, 100, holder);
+
+    assertThat(get(queue().list(TaskFilter.ENDED, "", 100))).hasSize(20);
+  }
+
+  @Test
+  void aScheduleExpiresTasksAfterTheIndexOfFinishedOnesWasDropped() {
+    enqueue(300, 10, number -> TaskOptions.DEFAULT);
+    Registration worker = work(300);
+    ring.run(Duration.ofSeconds(1));
+    worker.close();
+    restartCold();
+    TaskOptions brief = TaskOptions.DEFAULT.expireAfter("500ms");
+    get(queue().schedules().put("digest", Schedule.every("1s"), "1 ", brief));
+    dropIndexes();
+
+    ring.run(Duration.ofSeconds(80));
+
+    assertThat(get(queue().schedules().list()).get(0).added()).isGreaterThan(70);
+  }
+
+  @Test
+  void theQueuesOfManyTenantsAreDiscovered() {
+    enqueue(200, 20_000, number -> TaskOptions.DEFAULT.tenant("tenant-" + number));
+    restartCold();
+
+    assertThat(get(queue().status()).waiting()).isEqualTo(200);
   }
 
   @Test
@@ -241,10 +283,14 @@ final class ColdBacklogTest {
     ring.run(Duration.ofSeconds(30));
   }
 
-  private void work(int count) {
-    queue()
-        .work((task, context) -> started.add(Integer.parseInt(task, 0, task.indexOf(' '), 10)), 16);
+  private Registration work(int count) {
+    Registration worker =
+        queue()
+            .work(
+                (task, context) -> started.add(Integer.parseInt(task, 0, task.indexOf(' '), 10)),
+                16);
     ring.await(() -> started.size() >= count, LIMIT);
+    return worker;
   }
 
   private KringleQueue<String> queue() {

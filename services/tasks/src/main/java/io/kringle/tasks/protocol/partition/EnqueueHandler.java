@@ -39,18 +39,19 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     return result;
   }
 
-  /** Makes the dry run of {@link #expireKeyHolder}, except for the rare expiry itself. */
+  /** Makes the dry run of {@link #expireKeyHolder}. */
   void prefetchKeyHolders(Enqueue request) {
-    for (TaskMessage.NewTask task : request.tasks()) {
-      PartitionKeys.unique(task)
-          .flatMap(key -> partition.items.find(Pointer.class, key))
-          .ifPresent(holder -> partition.waiting(holder.to()));
-    }
+    completer.prefetchDrops(
+        request.tasks().stream().flatMap(task -> lateKeyHolder(task).stream()).toList());
   }
 
   /** Releases the unique key of an expired task, even if the queue has no workers. */
   private void expireKeyHolder(TaskMessage.NewTask task) {
-    PartitionKeys.unique(task)
+    lateKeyHolder(task).ifPresent(id -> completer.expired(List.of(id)));
+  }
+
+  private Optional<String> lateKeyHolder(TaskMessage.NewTask task) {
+    return PartitionKeys.unique(task)
         .flatMap(key -> partition.items.find(Pointer.class, key))
         .map(Pointer::to)
         .filter(id -> !partition.attempts.containsKey(id))
@@ -59,8 +60,7 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
                 partition
                     .waiting(id)
                     .filter(holder -> partition.isLate(partition.positionOf(id).orElse(id), holder))
-                    .isPresent())
-        .ifPresent(id -> completer.expired(List.of(id)));
+                    .isPresent());
   }
 
   /**

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
@@ -131,32 +130,16 @@ final class PartitionState implements TenantQueue.Source {
         .find(QueueItem.Metadata.class, PartitionKeys.METADATA)
         .filter(metadata -> metadata.open() > 0)
         .isPresent()) {
-      // Each tenant queue is found after the one before, which takes a round of loads.
       context.stored().page(PartitionKeys.TASK, FIRST_TASKS_BYTES);
-      forEachQueue(items, position -> {});
+      QueueDiscovery.prefetch(context);
     }
   }
 
   private void discoverQueues() {
     // Avoids a scan across the deleted rows of a backlog.
     if (metadata.open() != 0) {
-      forEachQueue(items, fairQueue::discovered);
+      QueueDiscovery.forEachQueue(items, fairQueue::discovered);
     }
-  }
-
-  /** Visits the first position of each tenant queue. */
-  private static void forEachQueue(CollectionView items, Consumer<String> visitor) {
-    List<CollectionView.Found<TaskItem.OpenTask>> first = firstTask(items, PartitionKeys.TASK);
-    while (!first.isEmpty()) {
-      String position = first.get(0).key().substring(1);
-      visitor.accept(position);
-      first = firstTask(items, PartitionKeys.TASK + PartitionKeys.tenantQueue(position) + "~");
-    }
-  }
-
-  private static List<CollectionView.Found<TaskItem.OpenTask>> firstTask(
-      CollectionView items, String from) {
-    return items.from(TaskItem.OpenTask.class, PartitionKeys.TASK, from, 1);
   }
 
   @Override

@@ -135,7 +135,7 @@ final class ScheduleRunner {
   /** Stops at a rejected change, as each try reads a body. The next tick continues. */
   void tick() {
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
-    if (!due.isEmpty() && !loader.isLoaded(() -> due.forEach(this::prefetchWithBody), () -> {})) {
+    if (!due.isEmpty() && !loader.isLoaded(() -> prefetchDue(due), () -> {})) {
       return;
     }
     held.clear();
@@ -149,6 +149,12 @@ final class ScheduleRunner {
         return;
       }
     }
+  }
+
+  private void prefetchDue(List<Entry> due) {
+    due.forEach(this::prefetchWithBody);
+    completer.prefetchDrops(
+        due.stream().map(known -> known.item().lastTask()).filter(this::isLate).toList());
   }
 
   private void prefetchWithBody(Entry known) {
@@ -165,8 +171,11 @@ final class ScheduleRunner {
    * schedule. Returns false if the change is rejected; the next tick retries.
    */
   private boolean expireIfLate(String task) {
-    return untilExpiry(task).filter(millis -> millis <= 0).isEmpty()
-        || completer.expired(List.of(task));
+    return !isLate(task) || completer.expired(List.of(task));
+  }
+
+  private boolean isLate(String task) {
+    return untilExpiry(task).filter(millis -> millis <= 0).isPresent();
   }
 
   /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */

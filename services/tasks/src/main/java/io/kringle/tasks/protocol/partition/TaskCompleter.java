@@ -72,8 +72,10 @@ final class TaskCompleter {
 
   /** Makes the dry run of cancelling or expiring tasks. */
   void prefetchDrops(List<String> ids) {
-    ids.forEach(partition::prefetchDrop);
-    prefetchRetention(ids.size());
+    if (!ids.isEmpty()) {
+      ids.forEach(partition::prefetchDrop);
+      prefetchRetention(ids.size());
+    }
   }
 
   /** Makes the dry run of the evictions of a batch that ends some tasks. */

@@ -163,8 +163,9 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
           : "the schedule has no further occurrences";
     }
     String last = schedule.lastTask();
-    return partition
-        .positionOf(last)
+    return Optional.of(last)
+        .filter(id -> !id.isEmpty())
+        .flatMap(partition::positionOf)
         .filter(open -> !schedule.overlaps())
         .flatMap(open -> find(last))
         .map(
