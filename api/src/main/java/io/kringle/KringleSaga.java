@@ -2,6 +2,7 @@ package io.kringle;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -58,6 +59,14 @@ public interface KringleSaga<T> {
    * @return the sagas in the given states; fewer than {@code limit} only on the last page
    */
   KringleFuture<List<SagaStatus>> list(Set<SagaState> states, String after, int limit);
+
+  /**
+   * Counts the sagas in each state. Finished sagas count while they are retained ({@code
+   * kringle.sagas.retention}). The cost does not depend on the number of sagas.
+   *
+   * @return an unmodifiable map with an entry for every state
+   */
+  KringleFuture<Map<SagaState, Integer>> counts();
 
   /**
    * Runs the failed compensation of a stuck saga again, with all its attempts.

@@ -202,7 +202,7 @@ record Workload(String name) {
       EnumSet.allOf(TaskFilter.class).forEach(filter -> all.add(queue.list(filter, "", 100)));
     }
     all.add(saga(node).list(EnumSet.allOf(SagaState.class), "", 100));
-    all.add(saga(node).find("fails"));
+    all.addAll(List.of(saga(node).find("fails"), saga(node).counts()));
     all.addAll(List.of(node.leases().list("", "", 100), node.leases().pools("", "", 100)));
     all.add(node.leases().pool(name + "/pool").status("", 100));
     all.add(node.singletons().list("", "", 100));

@@ -388,6 +388,7 @@ record NamedOperations(Operations table) {
         "saga.list",
         at -> saga(at.client(), at).list(EnumSet.allOf(SagaState.class), "", 10),
         READ);
+    add("saga.counts", at -> saga(at.client(), at).counts(), READ);
     stuck("outcome", saga -> saga.outcome("id", TIME), READ);
     stuck("retry", saga -> saga.retry("id"), ADMIN);
     stuck("skip", saga -> saga.skip("id"), ADMIN);

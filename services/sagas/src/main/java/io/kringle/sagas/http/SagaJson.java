@@ -5,6 +5,7 @@ import io.kringle.SagaStatus;
 import io.kringle.http.model.JsonBytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The JSON documents of sagas. */
@@ -52,8 +53,24 @@ public final class SagaJson {
   /** The response to starting a saga; {@code started} is false if it existed. */
   public record Started(String saga, String id, boolean started) {}
 
-  /** The response of {@code GET /v1/sagas/{saga}}. */
-  public record SagaList(List<Saga> sagas) {}
+  /** The number of sagas in each state. */
+  public record Counts(int running, int compensating, int stuck, int completed, int compensated) {
+    static Counts of(Map<SagaState, Integer> counts) {
+      return new Counts(
+          counts.getOrDefault(SagaState.RUNNING, 0),
+          counts.getOrDefault(SagaState.COMPENSATING, 0),
+          counts.getOrDefault(SagaState.STUCK, 0),
+          counts.getOrDefault(SagaState.COMPLETED, 0),
+          counts.getOrDefault(SagaState.COMPENSATED, 0));
+    }
+  }
+
+  /** The response of {@code GET /v1/sagas/{saga}}; the counts cover all sagas of the name. */
+  public record SagaList(List<Saga> sagas, Counts counts) {
+    static SagaList of(List<SagaStatus> sagas, Map<SagaState, Integer> counts) {
+      return new SagaList(sagas.stream().map(Saga::of).toList(), Counts.of(counts));
+    }
+  }
 
   /** The response of {@code GET /v1/sagas}. */
   public record NameList(List<String> names) {}

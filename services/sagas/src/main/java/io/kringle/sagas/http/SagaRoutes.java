@@ -128,11 +128,10 @@ public final class SagaRoutes implements RouteProvider {
             .map(EnumSet::of)
             .orElse(EnumSet.allOf(SagaState.class));
     int limit = query.count("limit", KringleSaga.MAX_PAGE_SIZE).orElse(KringleSaga.MAX_PAGE_SIZE);
+    KringleSaga<byte[]> saga = saga(request, name);
     return ok(
-        saga(request, name)
-            .list(states, query.text("after").orElse(""), limit)
-            .thenApply(
-                sagas -> new SagaJson.SagaList(sagas.stream().map(SagaJson.Saga::of).toList())));
+        saga.list(states, query.text("after").orElse(""), limit)
+            .thenCombine(saga.counts(), SagaJson.SagaList::of));
   }
 
   private static CompletionStage<Response> start(Request request, String name, String id) {

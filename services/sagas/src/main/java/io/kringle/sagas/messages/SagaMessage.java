@@ -102,6 +102,17 @@ public sealed interface SagaMessage extends Message {
     }
   }
 
+  /** Requests the number of sagas in each state. */
+  record CountSagas(String name) implements SagaMessage, LeaderRequest<SagaCounts> {
+    public CountSagas {
+      SagaLimits.checkName("name", name);
+    }
+  }
+
+  /** The number of stored sagas in each state. */
+  record SagaCounts(int running, int compensating, int stuck, int completed, int compensated)
+      implements SagaMessage {}
+
   /** The sagas that a request has found. */
   record SagaPage(List<SagaView> sagas) implements SagaMessage {
     public SagaPage {

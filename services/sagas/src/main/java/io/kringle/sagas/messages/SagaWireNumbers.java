@@ -25,6 +25,8 @@ public final class SagaWireNumbers {
         .addCarried(714, SagaMessage.SagaPage.class)
         .add(715, SagaMessage.SagaView.class)
         .addCarried(716, SagaMessage.SagaAck.class)
-        .addCarried(717, SagaMessage.AwaitSaga.class);
+        .addCarried(717, SagaMessage.AwaitSaga.class)
+        .addCarried(718, SagaMessage.CountSagas.class)
+        .addCarried(719, SagaMessage.SagaCounts.class);
   }
 }

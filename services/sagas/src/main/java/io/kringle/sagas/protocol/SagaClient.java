@@ -24,7 +24,10 @@ import io.kringle.sagas.messages.SagaRecord;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -159,6 +162,23 @@ public final class SagaClient {
 
   private void explainAll(List<SagaView> page, Consumer<Result<List<SagaStatus>>> done) {
     Callbacks.gather(page, this::explain, (List<SagaStatus> all) -> done.accept(Result.ok(all)));
+  }
+
+  public void counts(String name, Consumer<Result<Map<SagaState, Integer>>> done) {
+    request(
+        name,
+        new SagaMessage.CountSagas(name),
+        result -> done.accept(result.map(SagaClient::byState)));
+  }
+
+  private static Map<SagaState, Integer> byState(SagaMessage.SagaCounts counts) {
+    Map<SagaState, Integer> byState = new EnumMap<>(SagaState.class);
+    byState.put(SagaState.RUNNING, counts.running());
+    byState.put(SagaState.COMPENSATING, counts.compensating());
+    byState.put(SagaState.STUCK, counts.stuck());
+    byState.put(SagaState.COMPLETED, counts.completed());
+    byState.put(SagaState.COMPENSATED, counts.compensated());
+    return Collections.unmodifiableMap(byState);
   }
 
   /** Retries or skips. The ticket keeps a delayed request from skipping a later compensation. */

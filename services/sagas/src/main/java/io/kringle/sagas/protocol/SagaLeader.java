@@ -244,6 +244,16 @@ final class SagaLeader implements ServiceState {
                 .toList()));
   }
 
+  Result<SagaMessage.SagaCounts> counts() {
+    return Result.ok(
+        new SagaMessage.SagaCounts(
+            table.count(SagaState.RUNNING),
+            table.count(SagaState.COMPENSATING),
+            table.count(SagaState.STUCK),
+            table.count(SagaState.COMPLETED),
+            table.count(SagaState.COMPENSATED)));
+  }
+
   private SagaPage page(Optional<SagaRecord> saga) {
     return new SagaPage(saga.map(this::view).stream().toList());
   }

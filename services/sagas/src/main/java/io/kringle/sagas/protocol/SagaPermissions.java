@@ -31,6 +31,7 @@ public final class SagaPermissions {
             SagaMessage.ResolveSaga.class, resolve -> require(resolve.ticket().name(), ADMIN))
         .allowFromClients(SagaMessage.FindSaga.class, find -> require(find.name(), READ))
         .allowFromClients(SagaMessage.AwaitSaga.class, await -> require(await.name(), READ))
+        .allowFromClients(SagaMessage.CountSagas.class, count -> require(count.name(), READ))
         .allowFromClients(SagaMessage.ListSagas.class, list -> require(list.name(), READ));
   }
 

@@ -78,6 +78,7 @@ public final class Sagas implements Layer {
             .idempotent(SagaMessage.ActionFailed.class, SagaLeader::fail)
             .query(SagaMessage.FindSaga.class, SagaLeader::find)
             .query(SagaMessage.ListSagas.class, SagaLeader::list)
+            .query(SagaMessage.CountSagas.class, (leader, request) -> leader.counts())
             .longPoll(SagaMessage.AwaitSaga.class, SagaLeader::await)
             .describedAs(Sagas::describe)
             .start(node);

@@ -21,6 +21,7 @@ import io.kringle.sagas.protocol.Sagas;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -134,6 +135,11 @@ record LiveSaga<T>(
               new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
           return ask(MANAGE, (client, done) -> client.list(request, done));
         });
+  }
+
+  @Override
+  public KringleFuture<Map<SagaState, Integer>> counts() {
+    return calls.validating(() -> ask(MANAGE, (client, done) -> client.counts(name, done)));
   }
 
   @Override

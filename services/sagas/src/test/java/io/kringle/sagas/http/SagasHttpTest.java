@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleSagas;
 import io.kringle.NonRetryableException;
 import io.kringle.SagaContext;
+import io.kringle.SagaState;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -58,12 +59,18 @@ final class SagasHttpTest extends GatewayFixture {
     assertThat(json(get(saga + "?wait=1m")).path("state").asText()).isEqualTo("stuck");
     assertThat(json(get("/v1/sagas/stuck?state=stuck")).path("sagas")).hasSize(1);
     assertThat(json(get("/v1/sagas/stuck?state=running")).path("sagas")).isEmpty();
+    assertThat(json(get("/v1/sagas/stuck?state=running")).path("counts"))
+        .hasToString(
+            "{\"running\":0,\"compensating\":0,\"stuck\":1,\"completed\":0,\"compensated\":0}");
 
     assertThat(post(saga + "/retry").statusCode()).isEqualTo(204);
     assertThat(json(get(saga + "?wait=1m")).path("state").asText()).isEqualTo("stuck");
     assertThat(post(saga + "/skip").statusCode()).isEqualTo(204);
 
     assertThat(json(get(saga)).at("/steps/0/state").asText()).isEqualTo("skipped");
+    assertThat(node.sagas().saga("stuck", byte[].class).counts().await())
+        .containsEntry(SagaState.STUCK, 0)
+        .containsEntry(SagaState.COMPENSATED, 1);
     assertProblem(post(saga + "/retry"), 409);
     assertProblem(post(saga + "/skip"), 409);
   }
