@@ -99,7 +99,8 @@ public record NodeInfo(
    * @param leader the id of the group's leader, which orders the writes; empty if unknown
    * @param members the voting members
    * @param learners the nodes that are still receiving the records and do not vote yet
-   * @param records the approximate number of records
+   * @param records the estimated number of stored records, including deleted keys and the records
+   *     of other features; {@link KringleStore#count} counts the keys of the store
    * @param applied the index of the last log entry applied to the records
    * @param lags the replication lag of the group's other nodes; empty unless this replica is the
    *     leader

@@ -4,16 +4,20 @@ import uPlot from './lib/uplot.js';
 import { Card, Loaded, format, get, html, useEffect, useLoad, useRef } from './kit.js';
 
 const WINDOW_SECONDS = 120;
+const SAMPLE_MILLIS = 2000;
 const HEIGHT = 96;
 
-/** These take as long as another holder, a handler or a transfer does, which says nothing about the ring. */
-const OPEN_ENDED = /operation="(lease_acquire|task_run|blob_put|blob_get)"/;
+/** Readings that are further apart have a gap between them: the page was not shown, or the node did not respond. */
+const MAX_SAMPLE_SECONDS = 6;
+
+/** These take as long as another holder, a handler, a transfer or a scan of all keys does, which says nothing about the ring. */
+const OPEN_ENDED = /operation="(lease_acquire|task_run|blob_put|blob_get|count)"/;
 
 const TRANSACTIONS = ['committed', 'conflicts', 'recovered'];
 
 /**
  * The samples of the window, as [time, rate, failure rate, median, 99th percentile, ...rates of TRANSACTIONS].
- * They outlive the page.
+ * A sample without values interrupts the lines. The samples outlive the page.
  */
 let samples = [];
 let previous;
@@ -53,16 +57,20 @@ function quantile(fraction, before, after) {
 async function sample() {
   const [before, after] = [previous, read(await get('/metrics'))];
   previous = after;
+  const seconds = after.time - before?.time;
+  const rate = (field) => (after[field] - before[field]) / seconds;
   // The counters start again when the node restarts.
-  if (before && after.total >= before.total && after.time > before.time) {
-    const rate = (field) => (after[field] - before[field]) / (after.time - before.time);
-    samples = samples.filter(([time]) => time > after.time - WINDOW_SECONDS);
-    samples.push([
-      after.time, rate('total'), rate('failed'), quantile(0.5, before, after), quantile(0.99, before, after),
-      ...TRANSACTIONS.map(rate),
-    ]);
-  }
+  const values = seconds > 0 && seconds <= MAX_SAMPLE_SECONDS && after.total >= before.total
+    ? [rate('total'), rate('failed'), quantile(0.5, before, after), quantile(0.99, before, after), ...TRANSACTIONS.map(rate)]
+    : [];
+  samples = [...samples.filter(([time]) => time > after.time - WINDOW_SECONDS && time < after.time), [after.time, ...values]];
   return samples;
+}
+
+/** Returns the indexes of the values that have no neighbour, and therefore no line. */
+function isolated({ data }, series) {
+  const has = (index) => (data[series][index] ?? null) !== null;
+  return [...data[series].keys()].filter((index) => has(index) && !has(index - 1) && !has(index + 1));
 }
 
 /** A series is {label, column, colour}. A canvas cannot use CSS variables, so colours are read from the legend. */
@@ -76,7 +84,7 @@ function Chart({ title, rows, series, unit }) {
     plot.current = new uPlot({
       width: box.current.clientWidth,
       height: HEIGHT,
-      padding: [8, 0, 8, 0],
+      padding: [8, 3, 8, 0],
       legend: { show: false },
       cursor: { show: false },
       scales: { x: { range: shown }, y: { range: (self, min, max) => [0, (max || 1) * 1.15] } },
@@ -88,7 +96,11 @@ function Chart({ title, rows, series, unit }) {
         ticks: { show: false },
         grid: { stroke: '#8883', width: 1 },
       }],
-      series: [{}, ...series.map((each, index) => ({ stroke: colour('.dot', index), width: 1.75, points: { show: false } }))],
+      series: [{}, ...series.map((each, index) => ({
+        stroke: colour('.dot', index),
+        width: 1.75,
+        points: { show: false, filter: isolated, size: 4, fill: colour('.dot', index) },
+      }))],
     }, [[], ...series.map(() => [])], box.current);
     const resizing = new ResizeObserver(([{ contentRect }]) => plot.current.setSize({ width: contentRect.width, height: HEIGHT }));
     resizing.observe(box.current);
@@ -98,7 +110,7 @@ function Chart({ title, rows, series, unit }) {
     };
   }, []);
   useEffect(() => {
-    plot.current.setData([0, ...series.map(({ column }) => column)].map((column) => rows.map((row) => row[column])));
+    plot.current.setData([0, ...series.map(({ column }) => column)].map((column) => rows.map((row) => row[column] ?? null)));
   }, [rows]);
   const latest = (column) => (rows.at(-1)?.[column] ?? null) === null ? '–' : unit(rows.at(-1)[column]);
   return html`
@@ -119,10 +131,10 @@ export function Traffic() {
     { label: 'Conflicts', column: 6, colour: 'hue-2' },
     { label: 'Recovered', column: 7, colour: 'hue-bad' },
   ];
-  const perSecond = (rate) => `${format.count(Math.round(rate))}/s`;
+  const perSecond = (rate) => `${format.count(rate.toFixed(rate < 10 ? 1 : 0))}/s`;
   return html`
     <${Card} title="Operations of this node and its clients" actions=${html`<span class="muted">up to 2 minutes</span>`}>
-      <${Loaded} from=${useLoad(sample, [])}>${(rows) => html`
+      <${Loaded} from=${useLoad(sample, [], SAMPLE_MILLIS)}>${(rows) => html`
         <div class="charts">
           <${Chart} title="Rate" rows=${rows} series=${rates} unit=${perSecond} />
           <${Chart} title="Latency" rows=${rows} series=${latencies} unit=${format.duration} />

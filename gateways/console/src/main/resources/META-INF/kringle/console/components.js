@@ -2,7 +2,7 @@
 
 import { html, useEffect, useRef, useState } from './lib/preact.js';
 import { confirm, perform } from './hooks.js';
-import { bytes, count, decode, hexDump } from './format.js';
+import { bytes, count, decode, hexDump, json } from './format.js';
 
 const MAX_SHOWN_CHARACTERS = 16_384;
 const MAX_SHOWN_BYTES = 512;
@@ -68,7 +68,7 @@ export function Loaded({ from: { data, error, reload }, children }) {
 
 /**
  * A table. A column is {title, cell, kind}, where kind lists the classes number, clip, wrap, buttons, and optional (hidden on
- * a phone). `id` returns the unique key of a row. The children are shown instead of a table without rows.
+ * a narrow screen). `id` returns the unique key of a row. The children are shown instead of a table without rows.
  */
 export function Table({ columns, rows, id, selected, children }) {
   const shown = columns.filter(Boolean);
@@ -153,20 +153,26 @@ function download(data) {
   URL.revokeObjectURL(href);
 }
 
-/** Shows the start of a text `value`, or of binary data in `base64` as a hex dump, and offers all of it for download. */
+/**
+ * Shows the start of a text `value`, indented if it is JSON, or of binary data in `base64` as a hex dump. Offers the
+ * stored bytes for download.
+ */
 export function Payload({ value, base64 }) {
   const data = decode({ value, base64 });
   const isBinary = base64 !== undefined;
-  const isCut = isBinary ? data.length > MAX_SHOWN_BYTES : value?.length > MAX_SHOWN_CHARACTERS;
+  const indented = json(value ?? '');
+  const text = indented ?? value;
+  const kind = isBinary ? 'binary data' : indented ? 'JSON' : 'text';
+  const isCut = isBinary ? data.length > MAX_SHOWN_BYTES : text?.length > MAX_SHOWN_CHARACTERS;
   const shown = isBinary ? bytes(MAX_SHOWN_BYTES) : `${count(MAX_SHOWN_CHARACTERS)} characters`;
   if (data.length === 0) return html`<p class="muted">Empty</p>`;
   return html`
     <div class="payload">
       <pre tabindex="0" class=${isBinary ? 'binary' : ''}>
-        ${isBinary ? hexDump(data.subarray(0, MAX_SHOWN_BYTES)) : value.slice(0, MAX_SHOWN_CHARACTERS)}
+        ${isBinary ? hexDump(data.subarray(0, MAX_SHOWN_BYTES)) : text.slice(0, MAX_SHOWN_CHARACTERS)}
       </pre>
       <p class="muted">
-        <span>${bytes(data.length)} of ${isBinary ? 'binary data' : 'text'}${isCut && `, showing the first ${shown}`}</span>
+        <span>${bytes(data.length)} of ${kind}${isCut && `, showing the first ${shown}`}</span>
         <button type="button" class="plain" onClick=${() => download(data)}>Download</button>
       </p>
     </div>`;

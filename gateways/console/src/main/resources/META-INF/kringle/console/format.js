@@ -45,6 +45,30 @@ export function hexDump(data) {
   return lines.join('\n');
 }
 
+const MAX_JSON_CHARACTERS = 262_144;
+const MAX_JSON_INDENT = 16;
+
+/**
+ * Indents a JSON object or array; returns undefined for any other text. Only white space changes, because parsing and
+ * printing would round large numbers, reorder keys and drop duplicates.
+ */
+export function json(text) {
+  if (text.length > MAX_JSON_CHARACTERS || !/^\s*[[{]/.test(text)) return undefined;
+  try {
+    JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  let depth = 0;
+  const newLine = (change) => `\n${'  '.repeat(Math.min(depth += change, MAX_JSON_INDENT))}`;
+  return text.replace(/("(?:[^"\\]|\\.)*")|\[\s*]|{\s*}|[[\]{},:]|\s+/g, (token, string) => {
+    if (token === '[' || token === '{') return token + newLine(1);
+    if (token === ']' || token === '}') return newLine(-1) + token;
+    if (token === ',') return token + newLine(0);
+    return token === ':' ? ': ' : string ?? token.replace(/\s/g, '');
+  });
+}
+
 /** Returns the start of a {value} or {base64}, for one line. */
 export function preview({ value, base64 }) {
   return base64 === undefined ? (value ?? '').slice(0, 200) : hex(decode({ base64: base64.slice(0, 32) }));

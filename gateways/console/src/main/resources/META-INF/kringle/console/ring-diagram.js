@@ -58,7 +58,7 @@ export function RingDiagram({ ring, located }) {
   const ofAll = responding < nodes.length ? ` of ${nodes.length}` : '';
   const [keyX, keyY] = located ? point(position(located.id), ARC_RADIUS) : [];
   return html`
-    <svg class="ring" viewBox="-290 -232 580 464" role="img"
+    <svg class="ring" viewBox="-304 -232 608 464" role="img"
         aria-label="A ring of ${format.plural(nodes.length, 'node')} and ${format.plural(arcs.length, 'arc')}">
       <circle class="orbit" r=${NODE_RADIUS} />
       <circle class="track" r=${ARC_RADIUS} />
@@ -66,7 +66,7 @@ export function RingDiagram({ ring, located }) {
         <g key=${arc.number} class="arc ${arc.health} ${nodeOf(arc.leader).hue} ${faded(arc.number === located?.arc.number)}">
           <title>
             Arc ${format.shortId(arc.from)} to ${format.shortId(arc.to)}: ${arc.health}, led by ${nodeOf(arc.leader).name},
-            ${' '}about ${format.plural(arc.records, 'record')}
+            ${' '}about ${format.plural(arc.records, 'record')}, including deleted and internal ones
           </title>
           <path class="edge" d=${arcShape(arc)} />
           <path class="band" d=${arcShape(arc)} />

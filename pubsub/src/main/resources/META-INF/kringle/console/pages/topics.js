@@ -1,23 +1,40 @@
-// The console's page for topics: the list, the lag of groups, a live tail, and publishing.
+// The console's page for topics: the list, the lag of groups, a live tail, publishing, and dead letters.
 
 import {
-  Action, Badge, Card, Choice, Empty, Field, Figures, Form, Heading, Loaded, Lookup, Notice, Pager, Table,
+  Action, Badge, Card, Empty, Field, Figures, Form, Heading, Loaded, Lookup, Notice, Pager, Table,
   can, canUseNames, events, format, get, go, html, link, path, perform, request, session,
   useEffect, useLoad, usePaging, useRef, useState,
 } from '../kit.js';
 
 const MAX_MESSAGES = 200;
 const MAX_CHARACTERS = 2048;
+const MAX_HISTORY_BYTES = 16 << 20;
+const DEAD_LETTER_PAGE_SIZE = 50;
 const REDRAW_MILLIS = 200;
 const RECONNECT_MILLIS = 2000;
+
+const retained = (status) => status.lastSequence - status.firstSequence + 1;
+
+const textEntry = (id, text, size) => (size > MAX_CHARACTERS
+  ? { id, text: text.slice(0, MAX_CHARACTERS), note: `Showing the start of ${format.count(size)} characters` }
+  : { id, text: format.json(text) ?? text });
+
+const binaryEntry = (id, base64, size) => ({ id, text: format.preview({ base64 }), note: `Binary, about ${format.bytes(size * 0.75)}` });
+
+const Entry = ({ id, text, note, children }) => html`
+  <div>
+    <code class="muted">${id}</code>
+    <div><pre>${text}</pre>${note && html`<small class="muted">${note}</small>`}</div>
+    ${children}
+  </div>`;
 
 /** Turns an event of the subscription into an entry of the tail, unless there is nothing to show. */
 function entry({ type, id, data, size }) {
   switch (type) {
     case 'message':
-      return { id, text: data, note: size > data.length && `Showing the start of ${format.count(size)} characters` };
+      return textEntry(id, data, size);
     case 'binary':
-      return { id, text: format.preview({ base64: data }), note: `Binary, about ${format.bytes(size * 0.75)}` };
+      return binaryEntry(id, data, size);
     case 'missed':
       return { note: `${format.plural(JSON.parse(data).missed, 'message')} expired before they were read` };
     default:
@@ -69,24 +86,25 @@ function useTail(topic, from, isPaused) {
   return view;
 }
 
-function Tail({ topic, from, onFrom }) {
+/** Returns the number of the message at which the tail starts. The node sends whole messages, so large ones are fewer. */
+function tailStart(status) {
+  const fitting = Math.ceil((retained(status) * MAX_HISTORY_BYTES) / Math.max(status.bytes, MAX_HISTORY_BYTES));
+  return status.lastSequence + 1 - Math.min(fitting, MAX_MESSAGES);
+}
+
+function Tail({ topic, from }) {
   const [isPaused, setPaused] = useState(false);
   const { entries, isLive, error } = useTail(topic, from, isPaused);
   const [tone, state] = isPaused ? ['', 'paused'] : isLive ? ['ok', 'live'] : ['warn', 'connecting'];
   const actions = html`
     <${Badge} tone=${tone}>${state}<//>
-    <${Choice} label="Start" options=${[['now', 'From now'], ['oldest', 'From oldest']]} value=${from} onChange=${onFrom} />
     <button onClick=${() => setPaused(!isPaused)}>${isPaused ? 'Resume' : 'Pause'}</button>`;
   return html`
     <${Card} title="Messages" actions=${actions}>
       ${error && html`<${Notice} tone="bad">${error.message}<//>`}
       ${entries.length === 0 ? html`<${Empty} title="Waiting for messages">The latest ${MAX_MESSAGES} appear here, newest first.<//>` : html`
         <div class="log" tabindex="0" role="group" aria-label="Messages, newest first">
-          ${entries.map(({ serial, id, text, note }) => html`
-            <div key=${serial}>
-              <code class="muted">${id}</code>
-              <div><pre>${text}</pre>${note && html`<small class="muted">${note}</small>`}</div>
-            </div>`)}
+          ${entries.map((each) => html`<${Entry} key=${each.serial} ...${each} />`)}
         </div>`}
     <//>`;
 }
@@ -105,16 +123,16 @@ function Publish({ topic }) {
     <//>`;
 }
 
-const retained = (status) => status.lastSequence - status.firstSequence + 1;
-
 const consumers = ({ groups, durables }) => [
   ...groups.map((group) => ({ ...group, kind: 'group' })),
   ...durables.map((durable) => ({ ...durable, kind: 'durable' })),
 ];
 
-function Consumers({ status }) {
+function Consumers({ topic, status }) {
   const columns = [
-    { title: 'Name', cell: ({ name, kind }) => html`<strong>${name}</strong> <small class="muted">${kind}</small>` },
+    { title: 'Name', cell: ({ name, kind }) => html`
+      <strong>${name}</strong> <small class="muted">${kind}</small>
+      ${kind === 'group' && html`<br /><a href=${link('topics', { topic, group: name })}>Dead letters</a>`}` },
     { title: 'Members', kind: 'number', cell: ({ members }) => (members === 0 ? html`<${Badge} tone="warn">none<//>` : members ?? '–') },
     { title: 'Offset', kind: 'number optional', cell: ({ offset }) => format.count(offset) },
     { title: 'Lag', kind: 'number', cell: ({ lag }) => format.count(lag) },
@@ -137,9 +155,46 @@ async function describe(topic) {
   }
 }
 
-function Topic({ topic, from = 'now' }) {
-  // The source of a dead-letter topic decides who may use it.
-  const scope = { name: topic.replace(/^(dead-letters\/[^/]*\/)+/, '') };
+/** The source of a dead-letter topic decides who may use it. */
+const scopeOf = (topic) => ({ name: topic.replace(/^(dead-letters\/[^/]*\/)+/, '') });
+
+/** Returns the {topic, group} whose dead letters a topic holds, if its name tells. */
+function sourceOf(name) {
+  const [, group, topic] = /^dead-letters\/([^/]+)\/(.+)$/s.exec(name) ?? [];
+  return topic && { topic, group: group.replace(/%2F|%25/g, decodeURIComponent) };
+}
+
+/** Publishing a dead letter leaves it in its list, so a failure loses nothing, and the node ignores a repetition. */
+function DeadLetters({ topic, group }) {
+  const url = () => path`/v1/topics/${topic}/groups/${group}/dead-letters`;
+  const paging = usePaging([topic, group]);
+  const loaded = useLoad(async () => {
+    const letters = (await get(url(), { after: paging.after })).messages.slice(0, DEAD_LETTER_PAGE_SIZE);
+    const last = letters.at(-1)?.message;
+    // The node limits a page by its bytes too, so a short page need not be the last.
+    const hasMore = last && (await get(url(), { after: last })).messages.length > 0;
+    const entries = letters.map(({ message, value, base64 }) =>
+      (base64 === undefined ? textEntry(message, value, value.length) : binaryEntry(message, base64, base64.length)));
+    return { entries, next: hasMore && last };
+  }, [topic, group, paging.after], 5000);
+  const republish = (message) => can('publish', scopeOf(topic)) && html`
+    <${Action} label="Publish again" kind="" run=${() => request('POST', url(), { query: { message } })}
+      done=${({ sequence }) => `Dead letter ${message} is message ${sequence} of ${topic}.`}
+      ask=${{ title: `Publish dead letter ${message} again?`, text: `All groups and subscribers of ${topic} will receive it. It also stays in this list.` }} />`;
+  return html`
+    <${Card} title="Dead letters of ${group}" actions=${html`<a href=${link('topics', { topic })}>Messages of ${topic}</a>`}>
+      <${Loaded} from=${loaded}>${({ entries, next }) => html`
+        ${entries.length === 0 ? html`<${Empty} title="No dead letters">A message appears here when the group gives up on it.<//>` : html`
+          <div class="log" tabindex="0" role="group" aria-label="Dead letters, oldest first">
+            ${entries.map((each) => html`<${Entry} key=${each.id} ...${each}>${republish(each.id)}<//>`)}
+          </div>`}
+        <${Pager} paging=${paging} next=${next} />`}<//>
+    <//>`;
+}
+
+function Topic({ topic, group }) {
+  const scope = scopeOf(topic);
+  const source = group ? { topic, group } : sourceOf(topic);
   const mayRead = can('read', scope);
   const loaded = useLoad(async () => mayRead && describe(topic), [topic], 3000);
   async function remove() {
@@ -161,10 +216,10 @@ function Topic({ topic, from = 'now' }) {
         ['Subscribers', format.count(status.subscribers)],
       ]} />`}<//>
     <div class="split">
-      ${mayRead && html`<${Tail} key=${from} topic=${topic} from=${from} onFrom=${(next) => go('topics', { topic, from: next })} />`}
+      ${loaded.data && (source ? html`<${DeadLetters} ...${source} />` : html`<${Tail} topic=${topic} from=${tailStart(loaded.data)} />`)}
       <div class="stack">
-        ${can('publish', scope) && html`<${Publish} topic=${topic} />`}
-        ${loaded.data && html`<${Consumers} status=${loaded.data} />`}
+        ${can('publish', scope) && !sourceOf(topic) && html`<${Publish} topic=${topic} />`}
+        ${loaded.data && html`<${Consumers} topic=${topic} status=${loaded.data} />`}
       </div>
     </div>`;
 }
@@ -196,8 +251,8 @@ function TopicList({ prefix }) {
     <//>`;
 }
 
-function TopicsPage({ parameters: { topic, from, prefix = session.get().caller.topics[0] } }) {
-  if (topic) return html`<${Topic} key=${topic} topic=${topic} from=${from} />`;
+function TopicsPage({ parameters: { topic, group, prefix = session.get().caller.topics[0] } }) {
+  if (topic) return html`<${Topic} key=${topic} topic=${topic} group=${group} />`;
   return html`
     <${Heading} title="Topics" about="Ordered messages for subscribers and consumer groups.">
       <${Lookup} label="Topic name" button="Open" required onSubmit=${(name) => go('topics', { topic: name })} />

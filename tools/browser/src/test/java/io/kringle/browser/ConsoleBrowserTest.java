@@ -3,13 +3,8 @@ package io.kringle.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
-import com.microsoft.playwright.assertions.LocatorAssertions;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
@@ -21,10 +16,8 @@ import io.kringle.KringleCache;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
-import io.kringle.cli.Main;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.TokenJson;
-import io.kringle.testkit.JvmNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -34,158 +27,72 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the web console in the system's Chromium, which {@code -Dkringle.chromium} may name. */
-final class ConsoleBrowserTest {
+/** Uses the console's pages for stored data in a browser. */
+final class ConsoleBrowserTest extends ConsoleFixture {
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** The console promises to show a change of the ring within this time. */
-  private static final LocatorAssertions.HasCountOptions PROMPTLY =
-      new LocatorAssertions.HasCountOptions().setTimeout(5_000);
+  @Test
+  void jsonIsIndentedWithoutChangingItsTokens() {
+    node.store().put("json", "{\"b\":[9007199254740993,1.0],\"1\":\"{\\\", }\",\"b\":{ }}").await();
+    signIn(admin, "keys?key=json");
 
-  @TempDir static Path directory;
-  private static Kringle node;
-  private static String admin;
-  private static Playwright playwright;
-  private static Browser browser;
-
-  private final List<String> faults = new ArrayList<>();
-  private Page page;
-
-  @BeforeAll
-  static void start() throws IOException {
-    node =
-        Kringle.builder()
-            .http("127.0.0.1:0")
-            .data(directory.resolve("node"))
-            .set("http-gateway.access", "tokens")
-            .startAndWait();
-    admin = Files.readString(directory.resolve("node/admin-token")).strip();
-    playwright =
-        Playwright.create(
-            new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-    Path chromium = Path.of(System.getProperty("kringle.chromium", "/usr/bin/chromium"));
-    browser =
-        playwright.chromium().launch(new BrowserType.LaunchOptions().setExecutablePath(chromium));
-    PlaywrightAssertions.setDefaultAssertionTimeout((double) PATIENCE.toMillis());
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
-    playwright.close();
-  }
-
-  @BeforeEach
-  void openTab() {
-    page = browser.newPage();
-    page.setDefaultTimeout((double) PATIENCE.toMillis());
-    page.onPageError(faults::add);
-    page.onConsoleMessage(
-        message -> {
-          if (message.text().matches("(?s).*(Content Security Policy|Trusted).*")) {
-            faults.add(message.text());
-          }
-        });
-    page.onRequest(
-        request -> {
-          if (!request.url().startsWith("http://127.0.0.1:") || request.url().contains(admin)) {
-            faults.add("requested " + request.url());
-          }
-        });
-  }
-
-  @AfterEach
-  void closeTab() {
-    page.context().close();
-    assertThat(faults).isEmpty();
-  }
-
-  private static String address(String fragment) {
-    return "http://" + node.httpEndpoint().orElseThrow() + "/#/" + fragment;
-  }
-
-  private void signIn(String token, String fragment) {
-    page.navigate(address(fragment));
-    page.getByLabel("Access token").fill(token);
-    page.keyboard().press("Enter");
-  }
-
-  private Locator button(String name) {
-    return page.getByRole(
-        AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
-  }
-
-  private JvmNode process(String name, String... options) {
-    List<String> arguments =
-        new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
-    arguments.addAll(List.of("--name", name));
-    arguments.addAll(List.of(options));
-    return JvmNode.start(
-        directory.resolve(name + ".log"), PATIENCE, Main.class.getName(), arguments);
-  }
-
-  private Locator liveInPicture(String id) {
-    return page.locator("svg.ring .node:not(.absent)[data-id='" + id + "']");
+    assertThat(page.locator(".payload pre").textContent())
+        .isEqualTo(
+            """
+            {
+              "b": [
+                9007199254740993,
+                1.0
+              ],
+              "1": "{\\", }",
+              "b": {}
+            }\
+            """);
   }
 
   @Test
-  void ringDiagramShowsJoiningAndKilledNodes() {
-    try (Kringle first = Kringle.builder().name("first").http("127.0.0.1:0").startAndWait();
-        Kringle second = Kringle.builder().name("second").seeds(first.endpoint()).startAndWait()) {
-      page.navigate("http://" + first.httpEndpoint().orElseThrow());
-      assertThat(liveInPicture(second.id())).hasCount(1);
+  void aDeadLetterIsPublishedAgainOnlyWithTheRolePublish() throws Exception {
+    node.topics().publish("jobs", "first").await();
+    node.topics()
+        .join(
+            "jobs",
+            "a/b",
+            message -> {
+              if (message.sequence() == 2) {
+                throw new NonRetryableException("as planned");
+              }
+            },
+            GroupOptions.DEFAULT.maxAttempts(1))
+        .await();
+    node.topics().publish("jobs", "second").await();
+    signIn(createToken("{\"name\":\"viewer\",\"roles\":[\"read\"]}"), "topics?topic=jobs");
+    assertThat(page.locator(".log pre")).hasText(new String[] {"second", "first"});
+    page.getByText("Dead letters").click();
+    assertThat(page.locator(".log pre")).hasText(new String[] {"second"});
+    assertThat(button("Publish again")).hasCount(0);
 
-      try (JvmNode third = process("third", "--seeds", first.endpoint())) {
-        assertThat(liveInPicture(third.id())).hasCount(1, PROMPTLY);
-        page.getByLabel("Locate a key").fill("apple");
-        assertThat(page.locator("svg.ring .key")).hasCount(1);
-        assertThat(page.locator(".replicas .node-name")).hasCount(3);
+    button("Sign out").click();
+    signIn(
+        createToken("{\"name\":\"fixer\",\"roles\":[\"read\",\"publish\"],\"topics\":[\"jobs\"]}"),
+        "topics?topic=dead-letters/a%252Fb/jobs");
+    button("Publish again").click();
+    page.locator("dialog button").getByText("Publish again").click();
 
-        third.kill();
-
-        assertThat(liveInPicture(third.id())).hasCount(0, PROMPTLY);
-        assertThat(liveInPicture(second.id())).hasCount(1);
-        assertThat(page.getByLabel("Health"))
-            .containsText(Pattern.compile("Do not take a node away.*third at \\S+ is "));
-      }
-    }
-    assertThat(page.locator(".banner")).containsText("is unreachable");
+    assertThat(page.getByText("Dead letter 1 is message 3 of jobs.")).isVisible();
+    assertThat(node.topics().deadLetters("jobs", "a/b", 0).await()).hasSize(1);
   }
 
   @Test
-  void clientConsoleDoesNotShowMemberAsItself() {
-    try (Kringle member = Kringle.builder().http("127.0.0.1:0").startAndWait();
-        Kringle client =
-            Kringle.builder()
-                .client()
-                .seeds(member.endpoint())
-                .http("127.0.0.1:0")
-                .startAndWait()) {
-      Locator row =
-          page.locator("tr").filter(new Locator.FilterOptions().setHasText(member.endpoint()));
-      page.navigate("http://" + member.httpEndpoint().orElseThrow());
-      assertThat(row).containsText("this node");
-
-      page.navigate("http://" + client.httpEndpoint().orElseThrow());
-      assertThat(row).hasCount(1);
-      assertThat(row).not().containsText("this node");
-
-      page.locator("nav").getByText("Clients").click();
-      assertThat(page.getByLabel("By name")).containsText(client.members().self().name());
-    }
+  void sagasAreCountedByState() {
+    List.of("a", "b").forEach(id -> node.sagas().saga("trip", String.class).start(id, "").await());
+    signIn(admin, "sagas");
+    assertThat(page.locator("td")).hasText(new String[] {"trip", "2", "0", "0", "0", "0"});
+    page.locator("td a").getByText("trip").click();
+    assertThat(page.locator(".figures dd")).hasText(new String[] {"2", "0", "0", "0", "0"});
   }
 
   @Test
@@ -304,14 +211,14 @@ final class ConsoleBrowserTest {
     assertThat(page.locator(".details h2")).hasText(MARKUP);
     assertShownAsText(".payload pre");
 
-    page.navigate(address("topics?topic=news&from=oldest"));
+    page.navigate(address("topics?topic=news"));
     page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("Message")).fill(MARKUP);
     button("Publish").click();
     assertShownAsText(".log pre");
     node.topics().join("news", MARKUP, message -> {}, GroupOptions.DEFAULT).await();
     assertShownAsText("[aria-label=Consumers] tbody");
     page.navigate(address("topics"));
-    assertThat(page.locator("td a")).hasText("news");
+    assertThat(page.locator("td a").getByText("news")).isVisible();
 
     KringleQueue<String> queue = node.tasks().queue("mail", String.class);
     AtomicBoolean hasFailed = new AtomicBoolean();
@@ -394,7 +301,7 @@ final class ConsoleBrowserTest {
       assertThat(page.locator("h1")).hasText(title);
       assertThat(page.locator(".loading")).hasCount(0);
       assertThat(page.getByRole(AriaRole.ALERT)).hasCount(0);
-      assertThat(page.evaluate("document.documentElement.scrollWidth")).as(title).isEqualTo(375);
+      assertNothingIsCutOff();
     }
 
     assertThat(page.locator(".figures dd")).hasText("42");

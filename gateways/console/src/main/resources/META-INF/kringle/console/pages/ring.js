@@ -10,6 +10,8 @@ import { Traffic } from '../charts.js';
 const HUES = 8;
 const FIRST_PROBLEMS = 4;
 const MAX_ROWS = 50;
+const MAX_COUNTED_RECORDS = 20_000;
+const COUNT_MILLIS = 10_000;
 const TYPING_PAUSE_MILLIS = 150;
 const VERDICTS = {
   ok: ['ok', 'Healthy', 'Any one node can be taken away.'],
@@ -105,15 +107,16 @@ function Nodes({ ring }) {
   const size = (title, field) => ring.nodes.some((node) => field in node) && {
     title, kind: 'number optional', cell: (node) => (field in node ? format.bytes(node[field]) : '–'),
   };
+  // The default zone of a node is its host.
+  const hasZones = ring.nodes.some(({ zone, endpoint }) => zone && !endpoint.startsWith(`${zone}:`));
   const columns = [
-    { title: 'Node', cell: (node) => html`
+    { title: 'Node', kind: 'name', cell: (node) => html`
       <${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}
-      <code class="address" title="Version ${node.version}">${node.endpoint}</code>` },
-    { title: 'Zone', kind: 'optional', cell: (node) => node.zone ?? '–' },
+      <code class="address" title="Version ${node.version}">${node.endpoint}</code>
+      ${hasZones && node.zone && html`<span class="address">Zone ${node.zone}</span>`}` },
     { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
     { title: 'Leads', kind: 'number', cell: percent((node) => [node.arc]) },
-    { title: 'Stores', kind: 'number', cell: percent((node) => node.arcs) },
-    { title: 'Records', kind: 'number', cell: reported((node) => format.count(node.arcs.reduce((sum, arc) => sum + arc.records, 0))) },
+    { title: 'Stores', kind: 'number optional', cell: percent((node) => node.arcs) },
     size('Data', 'storedBytes'),
     size('Free disk', 'freeDiskBytes'),
   ];
@@ -160,17 +163,30 @@ function Picture({ ring }) {
     <section class="card picture" aria-label="The ring">
       <${RingDiagram} ring=${ring} located=${located} />
       <p class="legend">
-        <span><i class="sample" />Arc, in its leader's colour</span>
+        <span><i class="sample" />Arc, by leader</span>
         <span><i class="sample degraded" />Degraded</span>
         <span><i class="sample unavailable" />Unavailable</span>
         <span><i class="sample moving" />Transfer</span>
       </p>
       ${can('read') && html`
         <div class="fields locate" aria-live="polite">
-          <${Field} label="Locate a key" type="search" placeholder="Type a key to see where it is stored" value=${typed} onChange=${setTyped} />
+          <${Field} label="Locate a key" type="search" placeholder="See where a key is stored" value=${typed} onChange=${setTyped} />
           ${error ? html`<${Notice} tone="bad">${error.message}<//>` : located && html`<${Place} ring=${ring} located=${located} />`}
         </div>`}
     </section>`;
+}
+
+/**
+ * Says how much the ring stores. The arcs estimate all their records, also deleted keys and those of other features.
+ * Only a scan finds the number of keys, so only a small store is counted.
+ */
+function Contents({ arcs }) {
+  const records = arcs.reduce((sum, arc) => sum + arc.records, 0);
+  const isCounted = records <= MAX_COUNTED_RECORDS && can('read', { key: '' });
+  const { data, error } = useLoad(async () => isCounted && get('/v1/kv:count'), [isCounted], COUNT_MILLIS);
+  const all = format.plural(arcs.length, 'arc');
+  if (!isCounted) return `${all} with about ${format.plural(records, 'record')}, including deleted and internal ones`;
+  return data && !error ? `${format.plural(data.count, 'key')} in ${all}` : all;
 }
 
 function RingPage() {
@@ -181,10 +197,8 @@ function RingPage() {
     setSize(ring.nodes.length);
     return ring;
   }, [], Math.max(750, 20 * size));
-  const arcs = loaded.data?.arcs;
-  const records = arcs?.reduce((sum, arc) => sum + arc.records, 0);
   return html`
-    <${Heading} title="Ring" about=${arcs && `About ${format.plural(records, 'record')} in ${format.plural(arcs.length, 'arc')}`} />
+    <${Heading} title="Ring" about=${loaded.data && html`<${Contents} arcs=${loaded.data.arcs} />`} />
     <${Loaded} from=${loaded}>${(ring) => html`
       <div class="split ring-page">
         <${Picture} ring=${ring} />

@@ -71,7 +71,7 @@ function Overview({ prefix }) {
   const columns = [
     { title: 'Lease', cell: (lease) => html`<strong>${lease.name}</strong>` },
     ...holderColumns((lease) => lease),
-    { title: 'Waiters', kind: 'number', cell: (lease) => lease.waiters },
+    { title: 'Waiters', kind: 'number optional', cell: (lease) => lease.waiters },
     { kind: 'buttons', cell: (lease) => html`<${Revoke} lease=${lease} />` },
   ];
   const slotColumns = [
