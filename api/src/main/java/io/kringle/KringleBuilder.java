@@ -254,11 +254,13 @@ public interface KringleBuilder {
    *     .startAndWait();
    * }</pre>
    *
+   * <p>The callback cannot wait for an operation, because operations start only when the node has
+   * joined: {@code await()} throws {@link IllegalStateException}. Subscribe to topics, join groups
+   * and open watches after {@link #startAndWait} has returned.
+   *
    * @param setup runs once on one of the node's threads, after the callbacks added earlier.
-   *     Services and listeners are registered by the time it returns. Other operations, such as
-   *     subscriptions, start when the node has joined; waiting for their stages throws {@link
-   *     IllegalStateException}. If the callback throws, the start fails with {@code CANNOT_START}
-   *     and the exception as its cause
+   *     Services and listeners are registered by the time it returns. If the callback throws, the
+   *     start fails with {@code CANNOT_START} and the exception as its cause
    */
   KringleBuilder beforeJoin(Consumer<Kringle> setup);
 

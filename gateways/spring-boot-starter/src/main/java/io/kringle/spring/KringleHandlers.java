@@ -3,23 +3,28 @@ package io.kringle.spring;
 import io.kringle.Kringle;
 
 /**
- * A bean that registers services, workers, subscribers or listeners before the node joins its ring.
- * When the application stops, the node waits for running handlers before any bean is destroyed.
+ * A bean that starts handlers: services and workers in {@link #register}, and subscriptions, groups
+ * and watches in {@link #afterJoin}. When the application stops, the node waits for running
+ * handlers before any bean is destroyed.
  *
- * <pre>{@code
- * KringleHandlers echo =
- *     node -> node.services().service("echo", String.class, String.class).handle(text -> text);
- * }</pre>
+ * <p>Each method is called once, in the order of the beans' {@code @Order}. If a method throws, the
+ * application does not start.
  */
-@FunctionalInterface
 public interface KringleHandlers {
+  /**
+   * Registers services, workers and listeners, so that even the first request from another node
+   * finds its handler. Called after all singletons have been initialized.
+   *
+   * @param node has not joined its ring yet, so waiting for an operation throws {@link
+   *     IllegalStateException}. Calls that end with {@code await()} belong in {@link #afterJoin}
+   */
+  default void register(Kringle node) {}
 
   /**
-   * Registers handlers. Called once, after all singletons have been initialized, in the order of
-   * the beans' {@code @Order}. If this method throws, the application does not start.
+   * Subscribes to topics, joins groups, opens watches, or waits for any other operation. Called
+   * before the web server, scheduled tasks and message listeners start.
    *
-   * @param node has not joined yet. Operations such as subscriptions start when it has; waiting for
-   *     them here throws {@link IllegalStateException}
+   * @param node has joined its ring
    */
-  void register(Kringle node);
+  default void afterJoin(Kringle node) {}
 }

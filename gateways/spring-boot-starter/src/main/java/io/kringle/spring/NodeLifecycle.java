@@ -34,8 +34,9 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     prepared =
         PreparedNode.of(
             builder,
-            "cannot wait for the node while beans are being initialized, because it joins its ring"
-                + " only afterwards: move the call to an ApplicationRunner, or do not wait for it");
+            "cannot wait for the node while beans are being initialized or in"
+                + " KringleHandlers.register, because it joins its ring only afterwards: move the"
+                + " call to KringleHandlers.afterJoin");
   }
 
   Kringle node() {
@@ -53,6 +54,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     handlers.orderedStream().forEach(bean -> bean.register(node()));
     prepared.join();
     running = true;
+    handlers.orderedStream().forEach(bean -> bean.afterJoin(node()));
   }
 
   @Override

@@ -60,6 +60,22 @@ final class NodeLifecycleTest {
     }
   }
 
+  static class Reader implements KringleHandlers {
+    final List<String> texts = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void afterJoin(Kringle node) {
+      node.topics().subscribe("news", message -> texts.add(message.text())).await();
+    }
+  }
+
+  static class EarlyReader implements KringleHandlers {
+    @Override
+    public void register(Kringle node) {
+      node.topics().subscribe("news", message -> {}).await();
+    }
+  }
+
   static class Impatient {
     Impatient(Kringle node) {
       node.store().get("key").await();
@@ -105,11 +121,49 @@ final class NodeLifecycleTest {
     String[] arguments = {"--kringle.data=" + data, "--kringle.store.engine=memory"};
     assertThatThrownBy(() -> Applications.of(Impatient.class).run(arguments))
         .rootCause()
-        .hasMessageContaining("move the call to an ApplicationRunner");
+        .hasMessageContaining("move the call to KringleHandlers.afterJoin");
 
     try (ConfigurableApplicationContext context = Applications.of().run(arguments)) {
       assertThat(context.getBean(Kringle.class).health().await().isLive()).isTrue();
     }
+  }
+
+  @Test
+  void aSubscriptionIsAwaitedAfterTheJoin() {
+    try (ConfigurableApplicationContext context = Applications.of(Reader.class).run()) {
+      context.getBean(Kringle.class).topics().publish("news", "fresh").await();
+
+      await().until(() -> context.getBean(Reader.class).texts.contains("fresh"));
+    }
+  }
+
+  @Test
+  void waitingInRegisterFailsAndNamesAfterJoin() {
+    assertThatThrownBy(() -> Applications.of(EarlyReader.class).run())
+        .rootCause()
+        .hasMessageContaining("move the call to KringleHandlers.afterJoin");
+  }
+
+  @Test
+  void aFailureAfterTheJoinFailsTheApplicationAndStopsTheNode() {
+    CompletableFuture<Kringle> joined = new CompletableFuture<>();
+    KringleHandlers failing =
+        new KringleHandlers() {
+          @Override
+          public void afterJoin(Kringle node) {
+            joined.complete(node);
+            throw new IllegalStateException("no flour");
+          }
+        };
+
+    assertThatThrownBy(
+            () ->
+                Applications.of()
+                    .initializers(
+                        beans -> beans.getBeanFactory().registerSingleton("failing", failing))
+                    .run())
+        .hasRootCauseMessage("no flour");
+    assertThat(Await.join(joined).ended().toCompletableFuture()).isCompleted();
   }
 
   @Test

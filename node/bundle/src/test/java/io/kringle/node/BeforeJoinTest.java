@@ -64,7 +64,7 @@ final class BeforeJoinTest {
             failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.CANNOT_START))
         .cause()
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("cannot wait in beforeJoin");
+        .hasMessageContainingAll("cannot wait in beforeJoin", "after startAndWait()");
     assertThatThrownBy(() -> Await.join(stages.get(0))).hasMessageContaining("closed");
   }
 }

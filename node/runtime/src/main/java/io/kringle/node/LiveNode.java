@@ -178,7 +178,9 @@ public final class LiveNode implements Kringle {
       try {
         deferCalls(
             Thread.currentThread(),
-            "cannot wait in beforeJoin: the node joins its ring only after beforeJoin returns",
+            "cannot wait in beforeJoin, because the node joins its ring only afterwards: make the"
+                + " call after startAndWait() has returned (in a SimulatedRing, in the factory of"
+                + " the service)",
             () -> beforeJoin.accept(this));
       } catch (Throwable thrown) {
         throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.reason(thrown), thrown);

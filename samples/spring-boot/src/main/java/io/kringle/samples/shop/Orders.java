@@ -1,7 +1,9 @@
 package io.kringle.samples.shop;
 
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
+import io.kringle.KringleTopic;
 import io.kringle.spring.KringleHandlers;
 import org.springframework.stereotype.Service;
 
@@ -22,6 +24,12 @@ class Orders implements KringleHandlers {
   @Override
   public void register(Kringle node) {
     queue.work(order -> node.store().put("shipped/" + order.id(), order.product()).await());
+  }
+
+  @Override
+  public void afterJoin(Kringle node) {
+    KringleTopic<Order> paid = node.topics().topic("paid", Order.class);
+    paid.join("shop", (order, message) -> place(order), GroupOptions.DEFAULT).await();
   }
 
   void place(Order order) {

@@ -36,6 +36,13 @@ final class ShopApplicationTest {
 
         send(second, "POST", "/orders", "{\"id\":\"1\",\"product\":\"kringle\"}");
         await().until(() -> send(first, "GET", "/shipped/1", "").equals("kringle"));
+        first
+            .getBean(Kringle.class)
+            .topics()
+            .topic("paid", Orders.Order.class)
+            .publish(new Orders.Order("2", "bun"))
+            .await();
+        await().until(() -> send(second, "GET", "/shipped/2", "").equals("bun"));
 
         await()
             .untilAsserted(
