@@ -22,7 +22,7 @@ class AuctionTest {
   @Test
   void theHighestBidderGetsTheLotAlthoughItsNodesCrash() {
     try (SimulatedRing<Kringle> ring =
-        SimulatedRing.builder().nodes(5).seed(1).beforeJoin(Auction::register).start()) {
+        SimulatedRing.builder().nodes(5).seed(1).beforeMemberJoin(Auction::register).start()) {
       lot(ring).tell(new Open(Duration.ofMinutes(1))).await();
       lot(ring).tell(new Bid("ann", 10)).await();
 

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -26,7 +26,7 @@ final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final Map<String, Object> settings;
   private final Map<Map<String, Object>, NodeConfig> configs = new HashMap<>();
-  private final Consumer<Kringle> beforeJoin;
+  private final BiConsumer<NodeConfig, Kringle> beforeJoin;
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
   private final Lockstep lockstep;
@@ -39,7 +39,7 @@ final class SimulatedHost {
       Function<UnaryOperator<Message>, Simulation> simulator,
       Map<String, Object> settings,
       PayloadTypes payloadTypes,
-      Consumer<Kringle> beforeJoin,
+      BiConsumer<NodeConfig, Kringle> beforeJoin,
       Lockstep.Options options,
       StackFilter filter,
       boolean hasLogs) {
@@ -98,7 +98,7 @@ final class SimulatedHost {
         seeds,
         log,
         payloadTypes,
-        beforeJoin,
+        node -> beforeJoin.accept(config, node),
         filter);
   }
 

@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.KringleCodec;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Message;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -27,7 +29,7 @@ public final class SimulatedRingBuilder<S> {
   private boolean hasSeedName;
   private boolean hasLogs = true;
   private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
-  private Consumer<Kringle> beforeJoin = node -> {};
+  private BiConsumer<NodeConfig, Kringle> beforeJoin = (config, node) -> {};
   private Lockstep.Options handlers = new Lockstep.Options(false, Duration.ofSeconds(5));
 
   private SimulatedRingBuilder(Map<String, Object> settings, Function<Kringle, S> service) {
@@ -111,7 +113,8 @@ public final class SimulatedRingBuilder<S> {
     typed.hasSeedName = hasSeedName;
     typed.hasLogs = hasLogs;
     typed.payloadTypes = payloadTypes;
-    return typed.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
+    typed.beforeJoin = beforeJoin;
+    return typed.nodes(nodes).seed(seed);
   }
 
   /**
@@ -119,7 +122,19 @@ public final class SimulatedRingBuilder<S> {
    * io.kringle.KringleBuilder#beforeJoin} does. Its exceptions propagate to the test.
    */
   public SimulatedRingBuilder<S> beforeJoin(Consumer<Kringle> setup) {
-    beforeJoin = beforeJoin.andThen(setup);
+    beforeJoin = beforeJoin.andThen((config, node) -> setup.accept(node));
+    return this;
+  }
+
+  /** Like {@link #beforeJoin}, but skips clients, which cannot host services or entities. */
+  public SimulatedRingBuilder<S> beforeMemberJoin(Consumer<Kringle> setup) {
+    beforeJoin =
+        beforeJoin.andThen(
+            (config, node) -> {
+              if (!config.client()) {
+                setup.accept(node);
+              }
+            });
     return this;
   }
 

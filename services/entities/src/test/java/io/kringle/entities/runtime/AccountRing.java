@@ -26,7 +26,6 @@ abstract class AccountRing {
 
   final Accounts accounts = new Accounts();
   SimulatedRing<Kringle> ring;
-  private boolean isAddingClient;
 
   @BeforeEach
   void startRing() {
@@ -37,12 +36,7 @@ abstract class AccountRing {
             .set("entities.max-active", 50)
             .set("entities.idle-timeout", "20s")
             .set("replication.tombstone-age", "1m")
-            .beforeJoin(
-                node -> {
-                  if (!isAddingClient) {
-                    node.entities().register(accounts.definition());
-                  }
-                })
+            .beforeMemberJoin(node -> node.entities().register(accounts.definition()))
             .start();
     run(5);
   }
@@ -53,10 +47,8 @@ abstract class AccountRing {
   }
 
   int addClient() {
-    isAddingClient = true;
     int client = ring.addClient();
     get(ring.joined(client));
-    isAddingClient = false;
     return client;
   }
 
