@@ -38,12 +38,15 @@ public final class MailQueue {
 
   /** Schedules the nightly report. Any node may call this, any number of times. */
   public void reportEveryNight() {
-    mails.schedules().put("report", Schedule.cron("0 3 * * *", "Europe/Berlin"), new Mail("boss"));
+    mails
+        .schedules()
+        .put("report", Schedule.cron("0 3 * * *", "Europe/Berlin"), new Mail("boss"))
+        .await();
   }
 
   /** Limits the total load that all nodes put on the mail server. */
   public void limitRate() {
-    mails.limit(QueueLimits.NONE.withMaxRunning(4).withRate(100, Duration.ofSeconds(1)));
+    mails.limit(QueueLimits.NONE.withMaxRunning(4).withRate(100, Duration.ofSeconds(1))).await();
   }
 
   /** Starts a ring of one node and welcomes a customer. */

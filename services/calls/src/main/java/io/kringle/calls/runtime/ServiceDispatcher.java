@@ -181,7 +181,11 @@ final class ServiceDispatcher {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
-              "node " + stack.ring().self() + " has no service '" + request.service() + "'"));
+              "node "
+                  + stack.ring().self()
+                  + " has no service '"
+                  + request.service()
+                  + "'; register it on every member"));
     } else if (request.once() && !service.options().remembers()) {
       responder.fail(
           Failure.of(
