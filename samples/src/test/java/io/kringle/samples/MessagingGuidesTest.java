@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,26 @@ class MessagingGuidesTest {
     await().until(() -> seen.contains("17"));
     member.close();
     assertThat(seen).containsExactly("17");
+  }
+
+  @Test
+  void twoMembersOnOneNodeHandleMessagesInParallel() {
+    KringleTopic<Order> parcels = node.topics().topic("parcels", Order.class);
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    BiConsumer<Order, TopicMessage> pack =
+        (order, message) -> {
+          seen.add(order.id() + " in delivery " + message.delivery());
+          release.join();
+        };
+    parcels.join("packing", pack, GroupOptions.DEFAULT).await();
+    parcels.join("packing", pack, GroupOptions.DEFAULT).await();
+
+    parcels.publish(new Order("1")).await();
+    parcels.publish(new Order("2")).await();
+
+    await().until(() -> seen.size() >= 2);
+    release.complete(null);
+    assertThat(seen).contains("1 in delivery 1", "2 in delivery 1");
   }
 
   @Test

@@ -30,7 +30,7 @@ final class SlowSetupTest {
     KringleFuture<Kringle> started =
         Kringle.builder().set("start-timeout", "200ms").beforeJoin(node -> warning.join()).start();
     try {
-      assertThat(Await.join(warning)).contains("after 200 ms", "after startAndWait()");
+      assertThat(Await.join(warning)).contains("after 200ms", "after startAndWait()");
     } finally {
       warning.complete("");
       logger.detachAppender(appender);
