@@ -35,7 +35,6 @@ final class InvariantDocsTest {
           "Behavior",
           "LengthFieldBasedFrameDecoder",
           "Origin",
-          "ApplicationRunner",
           "CacheManager",
           "CacheErrorHandler",
           "Flux",
