@@ -12,19 +12,22 @@ import java.util.List;
  *     live or not ready
  * @param risks the reasons, as far as this node knows, why the loss of one node may now lose data
  *     or make it unavailable, one line each. {@link RingHealth} combines those of all nodes
- * @param warnings conditions that are not problems but deserve an operator's attention, one line
- *     each
+ * @param actions what lasts until someone acts, although the node works, such as dead tasks or a
+ *     certificate that expires soon, one line each
+ * @param warnings what is worth knowing, but may need no action, one line each
  */
 public record Health(
     boolean isLive,
     boolean isReady,
     List<String> problems,
     List<String> risks,
+    List<String> actions,
     List<String> warnings) {
   /** Copies the lists. */
   public Health {
     problems = List.copyOf(problems);
     risks = List.copyOf(risks);
+    actions = List.copyOf(actions);
     warnings = List.copyOf(warnings);
   }
 

@@ -66,7 +66,7 @@ public record NodeInfo(
   /**
    * The condition of a node. A value is empty if it does not apply, as in a simulation.
    *
-   * @param health the node's health, with at most 32 each of problems, risks and warnings
+   * @param health the node's health, with at most 64 actions, and 32 lines of each other kind
    * @param storedBytes the approximate size of the node's replicas, on disk or in memory
    * @param freeDiskBytes the usable space of the disk; empty if the data is kept in memory
    * @param certificateExpiry when the certificate expires with which the node is admitted to the

@@ -48,7 +48,11 @@ final class RingDiagnosis {
     RingHealth.State state =
         problems.isEmpty() && risks.isEmpty() ? RingHealth.State.OK : RingHealth.State.DEGRADED;
     return new RingHealth(
-        isUnavailable ? RingHealth.State.UNAVAILABLE : state, problems, risks, warnings());
+        isUnavailable ? RingHealth.State.UNAVAILABLE : state,
+        problems,
+        risks,
+        byMessage(Health::actions),
+        warnings());
   }
 
   private List<String> absentMembers() {
@@ -102,6 +106,7 @@ final class RingDiagnosis {
     if (versions.size() > 1) {
       warnings.add("the nodes run different versions: " + String.join(", ", versions));
     }
+    warnings.sort(Comparator.comparing(line -> line.contains(RingHealth.RECENT)));
     return warnings;
   }
 

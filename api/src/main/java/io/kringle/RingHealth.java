@@ -16,13 +16,22 @@ import java.util.List;
  * @param state the verdict
  * @param problems what does not work or is lost, one line each
  * @param risks why the loss of one node may lose data or make it unavailable, one line each
- * @param warnings what deserves attention but does not affect the verdict, one line each
+ * @param actions what lasts until someone acts, such as a stuck saga, one line each. They do not
+ *     affect the verdict, so that an application's failures do not hold up a rolling restart
+ * @param warnings what is worth knowing, but may need no action, one line each
  */
 public record RingHealth(
-    State state, List<String> problems, List<String> risks, List<String> warnings) {
+    State state,
+    List<String> problems,
+    List<String> risks,
+    List<String> actions,
+    List<String> warnings) {
 
   /** The end of each risk that lasts until an operator removes its cause. */
   public static final String LASTING = " (waiting does not help)";
+
+  /** The start of each warning about a past event. Such warnings are listed last. */
+  public static final String RECENT = "within the last minute, ";
 
   /** The verdict on a ring. */
   public enum State {
@@ -38,6 +47,7 @@ public record RingHealth(
   public RingHealth {
     problems = List.copyOf(problems);
     risks = List.copyOf(risks);
+    actions = List.copyOf(actions);
     warnings = List.copyOf(warnings);
   }
 

@@ -22,7 +22,7 @@ class ReplicaReportsTest {
         List.of(arcs),
         Map.of(),
         new NodeInfo.Vitals(
-            new Health(true, true, List.of(), List.of(), List.of()),
+            new Health(true, true, List.of(), List.of(), List.of(), List.of()),
             OptionalLong.empty(),
             OptionalLong.empty(),
             Optional.empty()));

@@ -32,6 +32,11 @@ class RingDiagnosisTest {
 
   private static NodeInfo node(
       String id, State state, List<NodeInfo.Replica> arcs, String... risks) {
+    return node(
+        id, state, arcs, new Health(true, true, List.of(), List.of(risks), List.of(), List.of()));
+  }
+
+  private static NodeInfo node(String id, State state, List<NodeInfo.Replica> arcs, Health health) {
     return new NodeInfo(
         new RingMember(id, id + ":1", id, List.of(), "1", state),
         Optional.empty(),
@@ -42,11 +47,7 @@ class RingDiagnosisTest {
         List.of(),
         arcs,
         Map.of(),
-        new NodeInfo.Vitals(
-            new Health(true, true, List.of(), List.of(risks), List.of()),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            Optional.empty()));
+        new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()));
   }
 
   private static RingHealth healthWith(NodeInfo third) {
@@ -66,6 +67,37 @@ class RingDiagnosisTest {
 
     assertThat(health.state()).isEqualTo(RingHealth.State.DEGRADED);
     assertThat(health.risks()).containsExactly("c: a blob has one copy");
+  }
+
+  @Test
+  void actionsLeaveTheVerdictAndPastEventsAreTheLastWarnings() {
+    String pause = RingHealth.RECENT + "a pause";
+    List<NodeInfo> nodes =
+        List.of(
+            node(
+                "a",
+                State.UP,
+                List.of(ARC),
+                new Health(true, true, List.of(), List.of(), List.of(), List.of(pause))),
+            node("b", State.UP, List.of(ARC)),
+            node(
+                "c",
+                State.UP,
+                List.of(ARC),
+                new Health(
+                    true,
+                    true,
+                    List.of(),
+                    List.of(),
+                    List.of("dead tasks"),
+                    List.of("d is dead"))));
+
+    RingHealth health =
+        new MemberList(nodes.stream().map(NodeInfo::member).toList(), nodes, false).health();
+
+    assertThat(health.isOk()).isTrue();
+    assertThat(health.actions()).containsExactly("c: dead tasks");
+    assertThat(health.warnings()).containsExactly("c: d is dead", "a: " + pause);
   }
 
   @Test

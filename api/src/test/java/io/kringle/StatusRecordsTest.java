@@ -56,7 +56,9 @@ final class StatusRecordsTest {
 
   @Test
   void onlyProblemsMakeANodeUnhealthy() {
-    assertThat(new Health(true, true, List.of(), List.of("r"), List.of("w")).isOk()).isTrue();
-    assertThat(new Health(true, true, List.of("p"), List.of(), List.of()).isOk()).isFalse();
+    assertThat(new Health(true, true, List.of(), List.of("r"), List.of("a"), List.of("w")).isOk())
+        .isTrue();
+    assertThat(new Health(true, true, List.of("p"), List.of(), List.of(), List.of()).isOk())
+        .isFalse();
   }
 }

@@ -12,9 +12,11 @@ import io.kringle.tasks.http.TaskParameters;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +92,38 @@ class QueueCommandTest {
       assertThat(work).isNotNull();
     }
     assertThat(output("task", "list", "waiting", "--state", "ended")).contains(" done, attempt 1");
+  }
+
+  @Test
+  void deadTasksNeedActionButFailNoProbe() throws Exception {
+    output("task", "add", "failing", "a", "--max-attempts", "1");
+    Registration work =
+        node.tasks()
+            .queue("failing", byte[].class)
+            .work(
+                task -> {
+                  throw new IllegalStateException("broken");
+                });
+    String line = "queue 'failing' has dead tasks";
+    Await.await().untilAsserted(() -> assertThat(probe("/healthz")).contains(line));
+    work.close();
+
+    assertThat(probe("/healthz")).contains("\"status\":\"needs-action\"", "\"actions\":[");
+    assertThat(probe("/readyz")).contains("\"status\":\"ok\"");
+    assertThat(probe("/livez")).contains("\"status\":\"ok\"");
+    assertThat(node.members().list().await().health().actions())
+        .anyMatch(each -> each.contains(line));
+
+    output("task", "remove", "failing", "--all");
+    assertThat(probe("/healthz")).doesNotContain(line);
+  }
+
+  /** Returns the response of a health route, which must succeed. */
+  private static String probe(String path) throws IOException {
+    URI uri = URI.create("http://" + node.httpEndpoint().orElseThrow() + path);
+    try (InputStream body = uri.toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   @Test

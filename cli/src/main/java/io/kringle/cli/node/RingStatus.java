@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param health {@code ok}, {@code degraded} if there is a problem or a risk, or {@code
  *     unavailable} if some keys cannot be served
  * @param nodes by name, including the nodes that did not respond
+ * @param actions what lasts until someone acts, but does not affect the health
  * @param hints advice about a ring that works
  * @param clients the first page of clients, which do not affect the health; empty if unknown
  */
@@ -27,6 +28,7 @@ record RingStatus(
     List<Row> nodes,
     List<String> problems,
     List<String> risks,
+    List<String> actions,
     List<String> warnings,
     List<String> hints,
     Optional<ClientJson.ClientPage> clients) {
@@ -95,13 +97,15 @@ record RingStatus(
         rows,
         health.problems(),
         health.risks(),
+        health.actions(),
         health.warnings(),
         health.problems().isEmpty() ? hints(rows) : List.of(),
         Optional.empty());
   }
 
   RingStatus withClients(ClientJson.ClientPage first) {
-    return new RingStatus(health, nodes, problems, risks, warnings, hints, Optional.of(first));
+    return new RingStatus(
+        health, nodes, problems, risks, actions, warnings, hints, Optional.of(first));
   }
 
   private static List<String> hints(List<Row> rows) {

@@ -39,13 +39,14 @@ import picocli.CommandLine.Option;
       "Show the nodes of the ring, and what needs action.",
       "Exits with 0 only if any one node can be lost without losing data or availability, with 1 if"
           + " there is a problem or a risk, and with 5 if some keys are unavailable or no node can"
-          + " be reached."
+          + " be reached. Lines that begin with 'action:', such as dead tasks, do not change the"
+          + " exit code."
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final String NONE = "-";
 
-  /** Keeps the text to about one screen; an outage causes a problem for each arc. */
-  private static final int MAX_MESSAGES = 5;
+  /** Warnings are the only lines that may be left out, because they may need no action. */
+  private static final int MAX_WARNINGS = 20;
 
   /** A ring of more nodes is summarized. */
   private static final int MAX_ROWS = 50;
@@ -195,14 +196,19 @@ public final class StatusCommand implements Callable<Integer> {
         + status.clients().map(ClientsCommand::summary).orElse("")
         + lines("problem: ", status.problems())
         + lines("risk: ", status.risks())
-        + lines("warning: ", status.warnings())
+        + lines("action: ", status.actions())
+        + lines("warning: ", abridged(status.warnings()))
         + lines("hint: ", status.hints())
         + status.health()
+        + (status.exitCode() == Exit.DONE && !status.actions().isEmpty()
+            ? ", but needs action"
+            : "")
         + ": "
         + Plural.of(status.nodes().size(), "node")
         + ", "
         + Plural.of(status.problems().size(), "problem")
         + (status.risks().isEmpty() ? "" : ", " + Plural.of(status.risks().size(), "risk"))
+        + (status.actions().isEmpty() ? "" : ", " + Plural.of(status.actions().size(), "action"))
         + ", "
         + Plural.of(status.warnings().size(), "warning");
   }
@@ -215,12 +221,18 @@ public final class StatusCommand implements Callable<Integer> {
     return bytes.isPresent() ? TextTable.size(bytes.getAsLong()) : NONE;
   }
 
+  private static List<String> abridged(List<String> warnings) {
+    int hidden = warnings.size() - MAX_WARNINGS;
+    return hidden <= 0
+        ? warnings
+        : Stream.concat(
+                warnings.stream().limit(MAX_WARNINGS), Stream.of(hidden + " more: see --json"))
+            .toList();
+  }
+
   private static String lines(String label, List<String> messages) {
-    int hidden = messages.size() - MAX_MESSAGES;
     return messages.stream()
-        .limit(MAX_MESSAGES)
         .map(message -> LineWrapper.words(label, label.length(), TerminalEscapes.text(message)))
-        .collect(
-            Collectors.joining("", "", hidden > 0 ? label + hidden + " more: see --json\n" : ""));
+        .collect(Collectors.joining());
   }
 }

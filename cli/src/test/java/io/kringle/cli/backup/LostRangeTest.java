@@ -211,7 +211,7 @@ final class LostRangeTest {
     keys.forEach(key -> assertThat(store().get(key).await().text()).contains("new"));
 
     String warning =
-        ring.node(keeper).health().await().warnings().stream()
+        ring.node(keeper).health().await().actions().stream()
             .filter(line -> line.contains("set aside"))
             .findFirst()
             .orElseThrow();
@@ -233,7 +233,7 @@ final class LostRangeTest {
         .hasMessageContaining("has set data aside");
 
     service.discardSetAside(number).await();
-    assertThat(ring.node(keeper).health().await().warnings()).doesNotContain(warning);
+    assertThat(ring.node(keeper).health().await().actions()).doesNotContain(warning);
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The diagnosis and the exit code follow the failures of a ring. */
@@ -64,6 +65,7 @@ class RingStatusTest {
                   List.of(),
                   List.of(),
                   List.of(),
+                  List.of(),
                   Optional.empty()));
 
       assertThat(text)
@@ -72,6 +74,23 @@ class RingStatusTest {
           .contains("degraded: 1201 nodes");
       assertThat(text.lines()).hasSizeLessThan(15);
     }
+  }
+
+  @Test
+  void everyActionIsPrintedBeforeTheWarningsAndNamedInTheLastLine() {
+    List<String> actions = IntStream.range(0, 30).mapToObj(i -> "queue " + i).toList();
+    List<String> warnings = Collections.nCopies(25, "a pause");
+    RingStatus status =
+        new RingStatus(
+            "ok", List.of(), List.of(), List.of(), actions, warnings, List.of(), Optional.empty());
+
+    assertThat(StatusCommand.format(status).lines())
+        .containsSubsequence(actions.stream().map(line -> "action: " + line).toList())
+        .containsSequence("action: queue 29", "warning: a pause")
+        .endsWith(
+            "warning: 5 more: see --json",
+            "ok, but needs action: 0 nodes, 0 problems, 30 actions, 25 warnings");
+    assertThat(status.exitCode()).isEqualTo(Exit.DONE);
   }
 
   @Test

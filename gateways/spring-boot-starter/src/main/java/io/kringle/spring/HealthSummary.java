@@ -17,6 +17,7 @@ record HealthSummary(String status, Map<String, Object> details) {
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("problems", health.problems());
     details.put("risks", health.risks());
+    details.put("actions", health.actions());
     details.put("warnings", health.warnings());
     String status = health.isReady() ? "UP" : "OUT_OF_SERVICE";
     return new HealthSummary(health.isLive() ? status : "DOWN", details);

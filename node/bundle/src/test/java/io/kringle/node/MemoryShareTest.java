@@ -51,7 +51,7 @@ final class MemoryShareTest {
   }
 
   private boolean warns() {
-    return join(node.health()).warnings().stream().anyMatch(line -> line.contains("memory limit"));
+    return join(node.health()).actions().stream().anyMatch(line -> line.contains("memory limit"));
   }
 
   @Test

@@ -35,7 +35,13 @@ final class NodeInfos {
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {
     return new NodeInfo.Vitals(
-        new Health(true, vitals.ready(), vitals.problems(), vitals.risks(), vitals.warnings()),
+        new Health(
+            true,
+            vitals.ready(),
+            vitals.problems(),
+            vitals.risks(),
+            vitals.actions(),
+            vitals.warnings()),
         known(vitals.storedBytes()),
         known(vitals.freeDiskBytes()),
         known(vitals.certificateExpiryMillis()).stream().mapToObj(Instant::ofEpochMilli).findAny());

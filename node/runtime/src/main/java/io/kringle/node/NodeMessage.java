@@ -186,21 +186,26 @@ sealed interface NodeMessage extends Message {
       boolean ready,
       List<String> problems,
       List<String> risks,
+      List<String> actions,
       List<String> warnings,
       long storedBytes,
       long freeDiskBytes,
       long certificateExpiryMillis) {
     private static final int MAX_LINES = 32;
 
+    /** Enough for all features, each of which limits its own. */
+    private static final int MAX_ACTIONS = 64;
+
     public NodeVitals {
       problems = problems.stream().limit(MAX_LINES).toList();
       risks = risks.stream().limit(MAX_LINES).toList();
+      actions = actions.stream().limit(MAX_ACTIONS).toList();
       warnings = warnings.stream().limit(MAX_LINES).toList();
     }
 
     /** Leaves out the findings, which may name queues and sagas, and the sizes. */
     NodeVitals withoutDetails() {
-      return new NodeVitals(ready, List.of(), List.of(), List.of(), -1, -1, -1);
+      return new NodeVitals(ready, List.of(), List.of(), List.of(), List.of(), -1, -1, -1);
     }
 
     static NodeVitals of(NodeInfo.Vitals vitals) {
@@ -209,6 +214,7 @@ sealed interface NodeMessage extends Message {
           health.isReady(),
           health.problems(),
           health.risks(),
+          health.actions(),
           health.warnings(),
           vitals.storedBytes().orElse(-1),
           vitals.freeDiskBytes().orElse(-1),

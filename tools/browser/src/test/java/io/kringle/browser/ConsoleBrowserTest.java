@@ -230,6 +230,8 @@ final class ConsoleBrowserTest extends ConsoleFixture {
               }
             });
     queue.enqueue(MARKUP).await();
+    page.navigate(address("ring"));
+    assertThat(page.getByLabel("Health")).containsText("queue 'mail' has dead tasks");
     page.navigate(address("queues?queue=mail&kind=dead"));
     assertShownAsText("td.clip");
     page.locator("td a").click();

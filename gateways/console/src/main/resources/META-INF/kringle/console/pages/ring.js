@@ -9,6 +9,7 @@ import { Traffic } from '../charts.js';
 
 const HUES = 8;
 const FIRST_PROBLEMS = 4;
+const FIRST_ACTIONS = 10;
 const MAX_ROWS = 50;
 const MAX_COUNTED_RECORDS = 20_000;
 const COUNT_MILLIS = 10_000;
@@ -18,6 +19,7 @@ const VERDICTS = {
   degraded: ['warn', 'Degraded', 'Do not take a node away now.'],
   unavailable: ['bad', 'Unavailable', 'Some keys cannot be served. Do not take a node away.'],
 };
+const NEEDS_ACTION = ['warn', 'Needs action', 'Any one node can be taken away, but the following will not go away by itself.'];
 const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
 
 /** A node keeps its colour for as long as the console is open. */
@@ -58,26 +60,29 @@ function model({ nodes: present, absent, arcs, health }, local) {
   return { nodes, arcs, health, transfers, node };
 }
 
-/** Lists the findings of the ring's health as [tone, subject, text]. */
-function findings({ health: { status, problems, risks, warnings } }) {
-  return [
+/** Returns all findings as [tone, subject, text], and those that are shown at first. Problems do not crowd out actions. */
+function findings({ status, problems, risks, actions, warnings }) {
+  const wrong = [
     ...problems.map((text) => [status === 'unavailable' ? 'bad' : 'warn', 'Problem', text]),
     ...risks.map((text) => ['warn', 'Risk', text]),
-    ...warnings.map((text) => ['info', 'Warning', text]),
   ];
+  const needed = actions.map((text) => ['warn', 'Action', text]);
+  return {
+    all: [...wrong, ...needed, ...warnings.map((text) => ['info', 'Warning', text])],
+    first: [...wrong.slice(0, FIRST_PROBLEMS), ...needed.slice(0, FIRST_ACTIONS)],
+  };
 }
 
 const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node.hue}" />${node.name}</span>`;
 
 function Health({ ring }) {
   const [isExpanded, setExpanded] = useState(false);
-  const all = findings(ring);
-  const wrong = all.filter(([each]) => each !== 'info');
-  const first = wrong.slice(0, FIRST_PROBLEMS);
-  const more = wrong.length ? `all ${all.length}` : format.plural(all.length, 'warning');
+  const { status, actions } = ring.health;
+  const { all, first } = findings(ring.health);
+  const more = first.length ? `all ${all.length}` : format.plural(all.length, 'warning');
   const names = new Map(ring.nodes.map((node) => [format.shortId(node.id), node.name]));
   const withNames = (text) => text.replace(/\b[0-9a-f]{8}\b/g, (id) => names.get(id) ?? id);
-  const [tone, verdict, advice] = VERDICTS[ring.health.status];
+  const [tone, verdict, advice] = status === 'ok' && actions.length ? NEEDS_ACTION : VERDICTS[status];
   return html`
     <${Card} title="Health" actions=${html`
       ${all.length > first.length && html`

@@ -39,10 +39,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The routes for ring status, decommissioning, arc recovery, health and metrics. */
 public final class NodeRoutes implements RouteProvider {
+  private static final String OK = "ok";
+  private static final String UNAVAILABLE = "unavailable";
   private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofMinutes(10);
 
   @Override
@@ -120,14 +123,18 @@ public final class NodeRoutes implements RouteProvider {
                 "reports whether the process is [live](#health)")
             .anonymous()
             .returns(Body.json(RingJson.Probe.class), 200, 503)
-            .to(request -> probe(request, Health::isLive)),
+            .to(request -> probe(request, health -> health.isLive() ? OK : UNAVAILABLE)),
         get("getReadiness", "/readyz", MONITOR, "reports whether the node can serve requests")
             .anonymous()
             .returns(Body.json(RingJson.Probe.class), 200, 503)
-            .to(request -> probe(request, Health::isReady)),
-        get("getHealth", "/healthz", MONITOR, "lists the problems and warnings of the node")
+            .to(request -> probe(request, health -> health.isReady() ? OK : UNAVAILABLE)),
+        get(
+                "getHealth",
+                "/healthz",
+                MONITOR,
+                "lists the problems of the node, and what needs action")
             .returns(Body.json(RingJson.Probe.class), 200, 503)
-            .to(request -> probe(request, Health::isOk)));
+            .to(request -> probe(request, NodeRoutes::verdict)));
   }
 
   private static CompletionStage<Response> nodes(Request request) {
@@ -236,8 +243,15 @@ public final class NodeRoutes implements RouteProvider {
             text -> Response.of(200, ContentType.TEXT, text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Only a caller with the role {@code monitor} sees the problems, risks and warnings. */
-  private static CompletionStage<Response> probe(Request request, Predicate<Health> check) {
+  private static String verdict(Health health) {
+    if (!health.isOk()) {
+      return UNAVAILABLE;
+    }
+    return health.actions().isEmpty() ? OK : "needs-action";
+  }
+
+  /** Only a caller with the role {@code monitor} sees the findings. */
+  private static CompletionStage<Response> probe(Request request, Function<Health, String> status) {
     Predicate<List<String>> isShown = lines -> request.caller().has(MONITOR) && !lines.isEmpty();
     return request
         .node()
@@ -245,13 +259,14 @@ public final class NodeRoutes implements RouteProvider {
         .thenApply(
             health ->
                 json(
-                    check.test(health) ? 200 : 503,
+                    status.apply(health).equals(UNAVAILABLE) ? 503 : 200,
                     new RingJson.Probe(
-                        check.test(health) ? "ok" : "unavailable",
+                        status.apply(health),
                         health.isLive(),
                         health.isReady(),
                         Optional.of(health.problems()).filter(isShown),
                         Optional.of(health.risks()).filter(isShown),
+                        Optional.of(health.actions()).filter(isShown),
                         Optional.of(health.warnings()).filter(isShown))));
   }
 }

@@ -54,12 +54,17 @@ public final class RingJson {
 
   /** The health of a ring; {@code status} is ok only if any one node can be lost. */
   public record Verdict(
-      String status, List<String> problems, List<String> risks, List<String> warnings) {
+      String status,
+      List<String> problems,
+      List<String> risks,
+      List<String> actions,
+      List<String> warnings) {
     private static Verdict of(RingHealth health) {
       return new Verdict(
           health.state().name().toLowerCase(Locale.ROOT),
           health.problems(),
           health.risks(),
+          health.actions(),
           health.warnings());
     }
   }
@@ -101,6 +106,7 @@ public final class RingJson {
       boolean ready,
       List<String> problems,
       List<String> risks,
+      List<String> actions,
       List<String> warnings,
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
@@ -123,6 +129,7 @@ public final class RingJson {
           node.vitals().health().isReady(),
           node.vitals().health().problems(),
           node.vitals().health().risks(),
+          node.vitals().health().actions(),
           node.vitals().health().warnings(),
           node.vitals().storedBytes(),
           node.vitals().freeDiskBytes(),
@@ -282,6 +289,7 @@ public final class RingJson {
       boolean ready,
       Optional<List<String>> problems,
       Optional<List<String>> risks,
+      Optional<List<String>> actions,
       Optional<List<String>> warnings) {}
 
   private static String stateOf(RingMember member) {

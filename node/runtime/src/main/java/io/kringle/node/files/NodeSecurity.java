@@ -323,16 +323,19 @@ public final class NodeSecurity {
     return Duration.between(identification.now(), identification.credentials().until());
   }
 
-  /** Returns the security warnings for the node's health. Thread-safe. */
-  public List<String> warnings() {
+  /** Returns what an operator must renew or correct, for the node's health. Thread-safe. */
+  public List<String> actions() {
     return Stream.of(
-            modeWarning(),
-            token.flatMap(ClientToken::warning),
-            rotationWarning(),
             expiryWarning(),
+            token.flatMap(ClientToken::warning),
             revocations.flatMap(RevocationFile::warning))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** Returns the security warnings for the node's health. Thread-safe. */
+  public List<String> warnings() {
+    return Stream.of(modeWarning(), rotationWarning()).flatMap(Optional::stream).toList();
   }
 
   private Optional<String> modeWarning() {

@@ -9,6 +9,7 @@ import io.kringle.ring.RingView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Determines the health of a node. A client is ready while it reaches a member; {@link
@@ -30,14 +31,21 @@ public sealed class HealthCheck permits MemberHealth {
 
   /** Returns the health of a node that does not respond. */
   public static Health dead(String reason) {
-    return new Health(false, false, List.of(reason), List.of(), List.of());
+    return new Health(false, false, List.of(reason), List.of(), List.of(), List.of());
   }
 
-  /** Returns a copy of {@code health} with more warnings. */
-  public static Health warned(Health health, List<String> warnings) {
-    List<String> more = new ArrayList<>(health.warnings());
-    more.addAll(warnings);
-    return new Health(health.isLive(), health.isReady(), health.problems(), health.risks(), more);
+  /**
+   * Adds the findings of the process. Its actions come first, because an expired certificate stops
+   * the whole node, and its warnings last.
+   */
+  public static Health with(Health health, List<String> actions, List<String> warnings) {
+    return new Health(
+        health.isLive(),
+        health.isReady(),
+        health.problems(),
+        health.risks(),
+        Stream.concat(actions.stream(), health.actions().stream()).toList(),
+        Stream.concat(health.warnings().stream(), warnings.stream()).toList());
   }
 
   /** Returns the current health. */

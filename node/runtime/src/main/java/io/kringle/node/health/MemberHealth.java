@@ -87,11 +87,11 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     checkSpace(replication.stats().space(), report);
     ring.otherRings().forEach(report::problem);
     ring.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
-    replication.collections().memory().warning().ifPresent(report::warning);
+    replication.collections().memory().warning().ifPresent(report::action);
     replication
         .backups()
         .setAside()
-        .forEach((number, range) -> report.warning(setAside(number, range)));
+        .forEach((number, range) -> report.action(setAside(number, range)));
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
       report.warning("the ring is closed to clients until a restore from a backup is finished");
@@ -227,7 +227,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
           subject + space.describeLimit() + ": writes are rejected, reads and deletes continue");
     }
     if (space instanceof StorageSpace.Memory memory && memory.isLow()) {
-      report.warning(
+      report.action(
           "the data uses %s of the memory limit of %s (store.memory-share): delete data, or increase the heap"
               .formatted(
                   StorageSpace.format(memory.usedBytes()),

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.RingHealth;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.Event;
@@ -35,6 +36,12 @@ final class EventLoopWatchdog {
   /** The interval of {@link #tick}: twice within the limit. */
   static final Duration TICK_INTERVAL = Duration.ofMillis(25);
 
+  /** While the JVM loads and compiles classes, a step may take many times as long as later. */
+  static final Duration WARM_UP = Duration.ofMinutes(2);
+
+  /** During the warm-up, a shorter hold is logged and counted, but is no warning. */
+  private static final Duration WARM_UP_LIMIT = Duration.ofSeconds(1);
+
   private static final String CALLBACK = "a CompletionStage callback";
   private static final long LATE_NANOS = TICK_INTERVAL.toNanos();
   private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
@@ -54,6 +61,7 @@ final class EventLoopWatchdog {
   private final LongSupplier nanos;
   private final ToLongFunction<Thread> processor;
   private final Consumer<String> log;
+  private final long warmAt;
 
   // Written on the event loop.
   private final AtomicLong since = new AtomicLong(IDLE);
@@ -79,7 +87,11 @@ final class EventLoopWatchdog {
   private long heldNanos;
 
   private long lastHeldNanos;
+
+  /** The longest hold of the last minute, and the longest that is a warning. */
   private @Nullable Hold worst;
+
+  private @Nullable Hold warned;
 
   /** The loop's busy time, and its CPU time and time in steps, as of the last {@link #measure}. */
   private long busyNanos;
@@ -111,6 +123,7 @@ final class EventLoopWatchdog {
     this.processor = processor;
     this.log = log;
     lastTick = nanos.getAsLong();
+    warmAt = lastTick + WARM_UP.toNanos();
     loggedAt = lastTick - LOG_INTERVAL_NANOS;
     starvedAt = lastTick - STARVED_NANOS;
   }
@@ -227,10 +240,20 @@ final class EventLoopWatchdog {
       heldNanos += time - lastHeldNanos;
       lastHeldNanos = time;
     }
-    Hold known = worst;
-    if (known == null || known.began() == began || isOver(known) || known.nanos() < time) {
-      worst = new Hold(began, what, time);
+    Hold hold = new Hold(began, what, time);
+    worst = longer(worst, hold);
+    if (began - warmAt >= 0 || time >= WARM_UP_LIMIT.toNanos()) {
+      warned = longer(warned, hold);
     }
+  }
+
+  private Hold longer(@Nullable Hold known, Hold current) {
+    return known == null
+            || known.began() == current.began()
+            || isOver(known)
+            || known.nanos() < current.nanos()
+        ? current
+        : known;
   }
 
   private boolean isOver(Hold hold) {
@@ -287,13 +310,13 @@ final class EventLoopWatchdog {
    * any thread, also while the loop is held.
    */
   synchronized Optional<String> warning() {
-    Hold known = worst;
+    Hold known = warned;
     return known == null || isOver(known)
         ? Optional.empty()
         : Optional.of(
             String.format(
                 Locale.ROOT,
-                "within the last minute, the event loop was blocked for %d ms by %s",
+                RingHealth.RECENT + "the event loop was blocked for %d ms by %s",
                 millis(known.nanos()),
                 known.what()));
   }

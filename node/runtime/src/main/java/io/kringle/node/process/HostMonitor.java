@@ -31,9 +31,9 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
 
   private NodeInfo.Vitals vitals(Health health) {
     List<String> warnings =
-        Stream.concat(runtime.watch().warning().stream(), security.warnings().stream()).toList();
+        Stream.concat(security.warnings().stream(), runtime.watch().warning().stream()).toList();
     return new NodeInfo.Vitals(
-        HealthCheck.warned(health, warnings),
+        HealthCheck.with(health, security.actions(), warnings),
         storage.storedBytes(),
         freeDiskBytes(),
         security.certificateExpiry());

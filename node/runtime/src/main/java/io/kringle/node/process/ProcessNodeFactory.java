@@ -64,6 +64,11 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     assignment = new IdAssignment(config);
   }
 
+  List<String> actions() {
+    NodeSecurity present = security;
+    return present == null ? List.of() : present.actions();
+  }
+
   List<String> warnings() {
     NodeSecurity present = security;
     return present == null

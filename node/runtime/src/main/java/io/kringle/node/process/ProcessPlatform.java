@@ -26,6 +26,7 @@ import io.micrometer.core.instrument.Timer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -198,9 +199,10 @@ final class ProcessPlatform implements Platform {
         TimeUnit.NANOSECONDS);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
+        .thenApply(health -> HealthCheck.with(health, instances.actions(), instances.warnings()))
         .thenApply(
-            health -> HealthCheck.warned(health, runtime.watch().warning().stream().toList()))
-        .thenApply(health -> HealthCheck.warned(health, instances.warnings()));
+            health ->
+                HealthCheck.with(health, List.of(), runtime.watch().warning().stream().toList()));
   }
 
   @Override

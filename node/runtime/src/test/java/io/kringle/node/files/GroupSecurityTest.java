@@ -65,11 +65,11 @@ class GroupSecurityTest {
     String old = issue(ring, 70);
     NodeSecurity node = start(old);
     Id id = node.idWithoutData();
-    assertThat(node.warnings()).singleElement().asString().contains("group 'shop' expires at");
+    assertThat(node.actions()).singleElement().asString().contains("group 'shop' expires at");
 
     update(node, issue(ring, 0) + revocation(ring, old));
 
-    assertThat(node.warnings()).isEmpty();
+    assertThat(node.actions()).isEmpty();
     assertThat(node.idWithoutData()).isEqualTo(id);
     assertThat(node.identification().revocations()).hasSize(1);
     assertThat(node.revocation()).isEmpty();

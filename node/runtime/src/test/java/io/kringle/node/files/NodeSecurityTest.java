@@ -305,22 +305,22 @@ class NodeSecurityTest {
     Instant now = Instant.now();
     Instant before = now.minus(QUARTER.minusDays(29));
     admit(Optional.empty(), QUARTER, before.minusSeconds(1));
-    assertThat(security().warnings()).singleElement().asString().contains("expires at " + 2);
+    assertThat(security().actions()).singleElement().asString().contains("expires at " + 2);
     admit(Optional.empty(), QUARTER, now.minus(QUARTER).minusSeconds(1));
-    assertThat(security().warnings()).singleElement().asString().contains("has expired at");
+    assertThat(security().actions()).singleElement().asString().contains("has expired at");
 
     admit(Optional.empty(), QUARTER);
-    assertThat(security().warnings()).isEmpty();
+    assertThat(security().actions()).isEmpty();
   }
 
   @Test
   void warnsInLastThirdOfShortCertificateLifetime() throws IOException {
     Duration day = Duration.ofDays(1);
     admit(Optional.empty(), day);
-    assertThat(security().warnings()).isEmpty();
+    assertThat(security().actions()).isEmpty();
 
     admit(Optional.empty(), day, Instant.now().minus(Duration.ofHours(20)));
-    assertThat(security().warnings()).hasSize(1);
+    assertThat(security().actions()).hasSize(1);
   }
 
   @Test
@@ -372,11 +372,11 @@ class NodeSecurityTest {
     for (String invalid : List.of("oven-1", foreign, forged, valid.substring(0, 99), valid + "x")) {
       Files.writeString(file, valid + "\n\n" + invalid + "\n");
       security.refresh();
-      assertThat(security.warnings()).singleElement().asString().contains("line 3 of " + file);
+      assertThat(security.actions()).singleElement().asString().contains("line 3 of " + file);
 
       Files.writeString(file, valid + "\n" + ring.revoke(key, Instant.EPOCH) + "\n");
       security.refresh();
-      assertThat(security.warnings()).isEmpty();
+      assertThat(security.actions()).isEmpty();
     }
   }
 

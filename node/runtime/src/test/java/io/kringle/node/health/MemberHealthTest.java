@@ -23,7 +23,7 @@ final class MemberHealthTest {
   @Test
   void aCompleteRingHasNoFindings() {
     assertThat(health(new VirtualRing(3), 0))
-        .isEqualTo(new Health(true, true, List.of(), List.of(), List.of()));
+        .isEqualTo(new Health(true, true, List.of(), List.of(), List.of(), List.of()));
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import io.kringle.node.spi.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Who holds the node's loop, in a time of the test's own. */
@@ -18,8 +19,16 @@ final class EventLoopWatchdogTest {
   private long worked;
   private boolean isStarved;
   private final List<String> lines = new ArrayList<>();
-  private final EventLoopWatchdog watch =
-      new EventLoopWatchdog(() -> now, thread -> isStarved ? worked : now, lines::add);
+  private EventLoopWatchdog watch = newWatchdog();
+
+  private EventLoopWatchdog newWatchdog() {
+    return new EventLoopWatchdog(() -> now, thread -> isStarved ? worked : now, lines::add);
+  }
+
+  @BeforeEach
+  void warmUp() {
+    pass(EventLoopWatchdog.WARM_UP);
+  }
 
   private static Step step(String what) {
     return new Step() {
@@ -84,6 +93,30 @@ final class EventLoopWatchdogTest {
     }
     assertThat(watch.warning()).isEmpty();
     assertThat(held()).isZero();
+  }
+
+  @Test
+  void aShortPauseDuringWarmUpIsCountedButIsNoWarningAndHidesNoLaterOne() {
+    watch = newWatchdog();
+    pass(EventLoopWatchdog.WARM_UP.minusSeconds(1));
+    watch.begin("loads classes", now);
+    pass(Duration.ofMillis(900));
+    watch.end();
+    assertThat(watch.warning()).isEmpty();
+    assertThat(held()).isEqualTo(1);
+
+    pass(Duration.ofSeconds(1));
+    watch.begin("warm", now);
+    pass(Duration.ofMillis(100));
+    assertThat(watch.warning().orElseThrow()).contains("100 ms by warm");
+  }
+
+  @Test
+  void aLongPauseDuringWarmUpIsAWarning() {
+    watch = newWatchdog();
+    watch.begin("hangs", now);
+    pass(Duration.ofSeconds(1));
+    assertThat(watch.warning().orElseThrow()).contains("1000 ms by hangs");
   }
 
   @Test

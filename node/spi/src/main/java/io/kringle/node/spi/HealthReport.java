@@ -10,8 +10,11 @@ import java.util.List;
  * Used within one step.
  */
 public final class HealthReport {
+  private static final int MAX_SIMILAR = 20;
+
   private final List<String> problems = new ArrayList<>();
   private final List<String> risks = new ArrayList<>();
+  private final List<String> actions = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
   /** Reports that something does not work, or that data is lost. */
@@ -32,13 +35,29 @@ public final class HealthReport {
     risk(line + RingHealth.LASTING);
   }
 
-  /** Reports something that deserves attention, but is no reason to postpone a restart. */
+  /**
+   * Reports something that lasts until someone acts, but is no reason to postpone a restart. The
+   * line should name the remedy.
+   */
+  public void action(String line) {
+    actions.add(line);
+  }
+
+  /** Reports the first of many similar actions, counts the rest, and names their listing. */
+  public void actions(List<String> lines, String command) {
+    lines.stream().limit(MAX_SIMILAR).forEach(this::action);
+    if (lines.size() > MAX_SIMILAR) {
+      action("%d more of this kind: see '%s'".formatted(lines.size() - MAX_SIMILAR, command));
+    }
+  }
+
+  /** Reports something that is worth knowing, but may need no action. */
   public void warning(String line) {
     warnings.add(line);
   }
 
   /** Returns the health of a live node with these findings. */
   public Health toHealth(boolean isReady) {
-    return new Health(true, isReady, problems, risks, warnings);
+    return new Health(true, isReady, problems, risks, actions, warnings);
   }
 }

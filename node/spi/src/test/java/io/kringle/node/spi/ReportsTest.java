@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Health;
 import io.kringle.RingHealth;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,12 +17,28 @@ final class ReportsTest {
     report.problem("p");
     report.risk("r");
     report.lastingRisk("l");
+    report.action("a");
     report.warning("w");
 
     assertThat(report.toHealth(false))
         .isEqualTo(
             new Health(
-                true, false, List.of("p"), List.of("r", "l" + RingHealth.LASTING), List.of("w")));
+                true,
+                false,
+                List.of("p"),
+                List.of("r", "l" + RingHealth.LASTING),
+                List.of("a"),
+                List.of("w")));
+  }
+
+  @Test
+  void similarActionsBeyondTheLimitAreCounted() {
+    HealthReport report = new HealthReport();
+    report.actions(Collections.nCopies(23, "a"), "queue list");
+
+    assertThat(report.toHealth(true).actions())
+        .hasSize(21)
+        .endsWith("3 more of this kind: see 'queue list'");
   }
 
   @Test

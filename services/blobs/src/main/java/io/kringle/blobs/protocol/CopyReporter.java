@@ -341,7 +341,7 @@ final class CopyReporter implements Heartbeats.Listener {
     }
     List<BlobId> unlisted = unlisted();
     if (!unlisted.isEmpty()) {
-      report.warning(
+      report.action(
           ("blobs on this node that the catalog does not list: %d, such as %s; they are deleted"
                   + " after %d days unless pinned. To keep one, restore a backup that lists it, or"
                   + " put the file blobs/ID.data of the data directory; to free it, delete its id")

@@ -32,6 +32,7 @@ class BlobCatalogTest extends BlobRing {
     start(1, 1);
     BlobId id = put(0, "a");
     assertThat(holders(id)).containsExactly(0);
+    assertThat(actions()).isEmpty();
     assertThat(warnings()).isEmpty();
 
     ring.add();

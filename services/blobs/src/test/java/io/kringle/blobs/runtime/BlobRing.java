@@ -120,6 +120,10 @@ abstract class BlobRing {
     return get(((LiveBlobs) at(node)).calls.read(stack -> action.apply((NodeStack) stack)));
   }
 
+  List<String> actions() {
+    return findings(Health::actions);
+  }
+
   List<String> warnings() {
     return findings(Health::warnings);
   }

@@ -50,7 +50,7 @@ class SuspendedCatalogTest extends BlobRing {
     run(60);
 
     assertThat(holders(id)).containsExactly(0, 1, 2);
-    assertThat(warnings()).as("unlisted copies").isEmpty();
+    assertThat(actions()).as("unlisted copies").isEmpty();
     assertThat(risks()).anyMatch(risk -> risk.contains("of their catalog is suspended"));
     assertFails(UNAVAILABLE, at(0).info(id.hex()));
   }

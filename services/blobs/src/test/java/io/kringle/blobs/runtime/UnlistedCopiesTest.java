@@ -35,7 +35,7 @@ class UnlistedCopiesTest extends BlobRing {
     evictCaches();
     run(120);
     assertThat(disk(1).files).containsOnlyKeys(durable, pinned, cached);
-    assertThat(warnings()).singleElement().asString().contains("does not list: 3");
+    assertThat(actions()).singleElement().asString().contains("does not list: 3");
     assertThat(ring.log(1)).anyMatch(line -> line.contains("blob-unlisted"));
 
     put(0, "a");
@@ -43,7 +43,7 @@ class UnlistedCopiesTest extends BlobRing {
     assertThat(get(at(0).delete(cached.hex()))).isTrue();
     run(2);
     assertThat(disk(1).files).containsOnlyKeys(durable);
-    assertThat(warnings()).isEmpty();
+    assertThat(actions()).isEmpty();
   }
 
   @Test
@@ -69,7 +69,7 @@ class UnlistedCopiesTest extends BlobRing {
     run(30);
 
     assertThat(holders(id)).containsExactly(1);
-    assertThat(warnings()).singleElement().asString().contains("does not list: 1");
+    assertThat(actions()).singleElement().asString().contains("does not list: 1");
   }
 
   @Test

@@ -30,7 +30,7 @@ final class StuckEntities {
     reports.values().removeIf(report -> clock.now() - report.time() > RETENTION_NANOS);
     reports.forEach(
         (entity, report) ->
-            health.warning(
+            health.action(
                 entity + " is stuck, and retries until its cause is fixed: " + report.problem()));
   }
 }

@@ -99,6 +99,10 @@ abstract class AccountRing {
         .orElseThrow();
   }
 
+  List<String> actions(int node) {
+    return get(ring.node(node).health()).actions();
+  }
+
   List<String> warnings(int node) {
     return get(ring.node(node).health()).warnings();
   }

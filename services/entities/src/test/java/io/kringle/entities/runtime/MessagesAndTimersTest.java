@@ -58,13 +58,13 @@ final class MessagesAndTimersTest extends AccountRing {
     accounts.isBroken = true;
     get(account(0, "ann").tell(new Transfer("bob", 3, false)));
     run(5);
-    assertThat(warnings(owner("ann"))).anyMatch(line -> line.contains("deposits are broken"));
+    assertThat(actions(owner("ann"))).anyMatch(line -> line.contains("deposits are broken"));
     run(700);
     restartAll();
     accounts.isBroken = false;
     run(80);
     assertThat(balance(0, "bob")).isEqualTo(3);
-    assertThat(warnings(owner("ann"))).noneMatch(line -> line.contains("stuck"));
+    assertThat(actions(owner("ann"))).noneMatch(line -> line.contains("stuck"));
   }
 
   @Test
@@ -141,7 +141,7 @@ final class MessagesAndTimersTest extends AccountRing {
     accounts.isBroken = true;
     get(account(0, "ann").tell(new Schedule(10, 7)));
     run(12);
-    assertThat(warnings(owner("ann"))).anyMatch(line -> line.contains("timer 'interest' fails"));
+    assertThat(actions(owner("ann"))).anyMatch(line -> line.contains("timer 'interest' fails"));
     accounts.isBroken = false;
     run(6);
     assertThat(balance(0, "ann")).isEqualTo(7);

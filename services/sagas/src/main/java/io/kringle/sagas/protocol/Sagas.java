@@ -48,7 +48,6 @@ public final class Sagas implements Layer {
   private static final int RETAINED_TASKS = 1_000;
 
   private static final int MAX_LISTED_NAMES = 200;
-  private static final int MAX_WARNINGS = 20;
 
   private final ServiceHost node;
   private final Tasks tasks;
@@ -131,16 +130,17 @@ public final class Sagas implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    tables()
-        .filter(table -> table.count(SagaState.STUCK) > 0)
-        .map(
-            table ->
-                "sagas named '"
-                    + table.name()
-                    + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
-                    + " skip'")
-        .limit(MAX_WARNINGS)
-        .forEach(report::warning);
+    List<String> stuck =
+        tables()
+            .filter(table -> table.count(SagaState.STUCK) > 0)
+            .map(
+                table ->
+                    "sagas named '"
+                        + table.name()
+                        + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
+                        + " skip'")
+            .toList();
+    report.actions(stuck, "saga list --state stuck");
   }
 
   @Override

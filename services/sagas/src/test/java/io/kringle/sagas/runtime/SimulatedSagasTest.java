@@ -178,7 +178,10 @@ class SimulatedSagasTest {
     assertThat(get(trips().list(stuck, "ada", 9)))
         .extracting(SagaStatus::id)
         .containsExactly("bob");
-    assertThat(get(ring.node(0).health()).toString()).contains("sagas named 'trip' are stuck");
+    assertThat(get(ring.node(0).health()).actions())
+        .singleElement()
+        .asString()
+        .contains("sagas named 'trip' are stuck");
     assertFails(trips().skip("eve"), Kind.REFUSED, "is compensated");
     assertThat(get(trips().retry("nobody"))).isFalse();
 

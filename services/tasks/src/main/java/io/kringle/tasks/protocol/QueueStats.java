@@ -17,7 +17,6 @@ import java.util.TreeSet;
 /** Aggregates the statistics of partitions into the status of their queue. */
 final class QueueStats {
   private static final long OVERDUE_MILLIS = Duration.ofSeconds(30).toMillis();
-  private static final int MAX_WARNINGS = 20;
 
   private QueueStats() {}
 
@@ -64,21 +63,21 @@ final class QueueStats {
     return queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList();
   }
 
-  /** Returns the conditions that deserve an operator's attention. */
-  static List<String> warnings(List<Partition> partitions) {
-    Set<String> warnings = new TreeSet<>();
+  /** Returns the conditions that last until someone acts. */
+  static List<String> actions(List<Partition> partitions) {
+    Set<String> actions = new TreeSet<>();
     for (Partition each : partitions) {
       TaskCounts counts = each.counts();
       String queue = "queue '" + each.queue() + "' has ";
       if (counts.dead() > 0) {
-        warnings.add(
+        actions.add(
             queue + "dead tasks: see 'task list --state dead', then 'task retry' or 'task remove'");
       }
       if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
-        warnings.add(queue + "due tasks but no workers");
+        actions.add(queue + "due tasks but no workers: start one, or pause the queue");
       }
     }
-    return warnings.stream().limit(MAX_WARNINGS).toList();
+    return List.copyOf(actions);
   }
 
   /** Returns the first limits found. Partitions can differ while the limits are being changed. */

@@ -320,7 +320,7 @@ public final class Tasks implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    QueueStats.warnings(leaders.map(QueueStats.Partition::of)).forEach(report::warning);
+    report.actions(QueueStats.actions(leaders.map(QueueStats.Partition::of)), "queue list");
   }
 
   @Override
