@@ -5,6 +5,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.VersionProvider;
+import java.io.CharConversionException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -146,7 +147,8 @@ public final class Main {
 
   private static String explain(Exception failure) {
     String message = failure.getMessage();
-    if (failure instanceof CommandFailure && message != null) {
+    if ((failure instanceof CommandFailure || failure instanceof CharConversionException)
+        && message != null) {
       return oneLine(message);
     }
     return failure.getClass().getSimpleName() + (message == null ? "" : ": " + oneLine(message));

@@ -141,6 +141,13 @@ class QueueCommandTest {
     assertThat(output("queue", "list")).contains("loaded: 1502 waiting");
   }
 
+  @Test
+  void loadDropsAByteOrderMarkAndWindowsLineEnds(@TempDir Path directory) throws IOException {
+    load(directory, "windows", List.of("\uFEFFann\r", "\r", "b\rob\r", "eve"));
+
+    assertThat(drain("windows")).containsExactly("ann", "", "b\rob", "eve");
+  }
+
   /** Loads lines, and returns the summary. */
   private String load(Path directory, String queue, List<String> lines, String... options)
       throws IOException {

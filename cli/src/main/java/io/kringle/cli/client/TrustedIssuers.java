@@ -1,9 +1,9 @@
 package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -30,7 +30,7 @@ final class TrustedIssuers {
   private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
     KeyStore issuers = KeyStore.getInstance(KeyStore.getDefaultType());
     issuers.load(null, null);
-    try (InputStream certificates = Files.newInputStream(file)) {
+    try (InputStream certificates = TextInput.open(file)) {
       for (Certificate each :
           CertificateFactory.getInstance("X.509").generateCertificates(certificates)) {
         issuers.setCertificateEntry(String.valueOf(issuers.size()), each);

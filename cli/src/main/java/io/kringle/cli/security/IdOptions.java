@@ -1,10 +1,10 @@
 package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.TextInput;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -47,7 +47,7 @@ final class IdOptions {
 
   private List<Id> unlisted() {
     try {
-      String text = members.isPresent() ? Files.readString(members.get()) : "";
+      String text = members.isPresent() ? TextInput.read(members.get()) : "";
       return ID.matcher(text).results().map(id -> Id.ofHex(id.group())).toList();
     } catch (IOException unreadable) {
       throw CommandFailure.usage("cannot read the file of --members: " + unreadable);

@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
+import io.kringle.common.io.TextInput;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.Invitation;
@@ -82,7 +83,7 @@ final class RingKeyAcceptCommand implements Runnable {
 
   private static String readStandardInput() {
     try {
-      return EnrollmentServer.readLine(System.in, MAX_INVITATION_BYTES);
+      return EnrollmentServer.readLine(TextInput.of(System.in), MAX_INVITATION_BYTES);
     } catch (IOException unreadable) {
       throw CommandFailure.usage("no invitation on standard input: " + unreadable.getMessage());
     }

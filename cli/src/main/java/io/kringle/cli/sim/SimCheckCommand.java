@@ -6,6 +6,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.common.io.TextInput;
 import io.kringle.testkit.history.HistoryLine;
 import io.kringle.testkit.history.HistoryReader;
 import io.kringle.testkit.history.Linearizability;
@@ -109,7 +110,7 @@ final class SimCheckCommand implements Callable<Integer> {
 
   private Map<Optional<Long>, List<Operation>> read() {
     try (InputStream in = ProgressInputStream.open(file)) {
-      return HistoryReader.read(in);
+      return HistoryReader.read(TextInput.of(in));
     } catch (MalformedHistoryException malformed) {
       throw CommandFailure.usage(
           "'" + file + "' is not a valid history: " + malformed.getMessage());

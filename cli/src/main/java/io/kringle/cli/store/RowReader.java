@@ -3,6 +3,7 @@ package io.kringle.cli.store;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.TextInput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ interface RowReader extends AutoCloseable {
     BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(
-                in,
+                TextInput.of(in),
                 StandardCharsets.UTF_8
                     .newDecoder()
                     .onMalformedInput(CodingErrorAction.REPLACE)
@@ -83,13 +84,13 @@ interface RowReader extends AutoCloseable {
         : new CsvRowReader(reader, field);
   }
 
-  /** Skips a byte order mark and spaces, and returns the first character after any empty lines. */
+  /** Skips spaces, and returns the first character after any empty lines. */
   private static int peek(Reader reader) throws IOException {
     int first;
     do {
       reader.mark(1);
       first = reader.read();
-    } while (first == ' ' || first == '\t' || first == '\uFEFF');
+    } while (first == ' ' || first == '\t');
     if (first >= 0) {
       reader.reset();
     }

@@ -7,6 +7,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.common.io.TextInput;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.route.Request;
 import io.kringle.store.http.StoreJson;
@@ -66,7 +67,7 @@ public final class TransactCommand implements Callable<Integer> {
 
   private byte[] read() throws IOException {
     try (InputStream source = ProgressInputStream.open(file)) {
-      byte[] json = source.readNBytes(Request.MAX_BATCH_BYTES + 1);
+      byte[] json = TextInput.of(source).readNBytes(Request.MAX_BATCH_BYTES + 1);
       if (json.length > Request.MAX_BATCH_BYTES) {
         throw CommandFailure.failed(
             "the transaction is larger than the maximum of " + Request.MAX_BATCH_BYTES + " bytes");

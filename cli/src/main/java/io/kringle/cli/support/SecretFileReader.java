@@ -1,7 +1,8 @@
 package io.kringle.cli.support;
 
+import io.kringle.common.io.TextInput;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -28,7 +29,10 @@ public final class SecretFileReader {
                   .formatted(content, file));
         }
       }
-      return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+      return TextInput.read(file).strip();
+    } catch (CharConversionException utf16) {
+      throw CommandFailure.usage(
+          "cannot read " + content + " in " + file + ": " + utf16.getMessage());
     } catch (IOException unreadable) {
       throw CommandFailure.usage(
           "cannot read " + content + " in " + file + ": " + unreadable.getClass().getSimpleName());

@@ -10,6 +10,7 @@ import io.kringle.cli.load.LoadRun;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.TextInput;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.tasks.http.TaskJson;
 import io.kringle.tasks.http.TaskPaths;
@@ -62,7 +63,7 @@ final class TaskLoadCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ArgumentChecks.notEmpty("queue", queue.name);
     try (ProgressInputStream source = ProgressInputStream.open(file)) {
-      InputStream lines = new BufferedInputStream(source);
+      InputStream lines = new BufferedInputStream(TextInput.of(source));
       return new LoadRun(node, source, new QueueTarget(), true)
           .load(loader -> feed(lines, loader), () -> true);
     }
@@ -104,7 +105,7 @@ final class TaskLoadCommand implements Callable<Integer> {
     }
   }
 
-  /** Reads a line without its terminator, truncated to one byte more than the maximum task size. */
+  /** Reads a line without its LF or CRLF. A line that is too long is truncated, but stays so. */
   private static Optional<Bytes> next(InputStream in) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     int each = in.read();
@@ -112,10 +113,12 @@ final class TaskLoadCommand implements Callable<Integer> {
       return Optional.empty();
     }
     while (each >= 0 && each != '\n') {
-      if (line.size() <= KringleQueue.MAX_TASK_BYTES) {
+      int following = in.read();
+      boolean isTerminator = each == '\r' && following == '\n';
+      if (!isTerminator && line.size() <= KringleQueue.MAX_TASK_BYTES) {
         line.write(each);
       }
-      each = in.read();
+      each = following;
     }
     return Optional.of(Bytes.of(line.toByteArray()));
   }

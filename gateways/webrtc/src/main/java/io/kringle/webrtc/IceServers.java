@@ -2,9 +2,9 @@ package io.kringle.webrtc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.io.TextInput;
 import io.kringle.webrtc.WebRtcJson.IceServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class IceServers {
   private static String read(String file) {
     String setting = "kringle.webrtc.turn-secret-file: " + file;
     try {
-      return Optional.of(Files.readString(Path.of(file)).strip())
+      return Optional.of(TextInput.read(Path.of(file)).strip())
           .filter(text -> !text.isEmpty())
           .orElseThrow(() -> new IllegalArgumentException(setting + " is empty"));
     } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.kringle.testkit;
 
+import io.kringle.common.io.TextInput;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class MeasuredLatencies implements Latencies {
 
   static MeasuredLatencies read(Path file) throws IOException {
     List<String> lines = new ArrayList<>();
-    try (var reader = Files.newBufferedReader(file)) {
+    try (var reader = TextInput.reader(file)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         if (lines.size() == MAX_ROWS) {
           throw new IOException(file + " has more than " + MAX_ROWS + " lines");

@@ -9,6 +9,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.kringle.common.io.TextInput;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;
 import io.kringle.grpc.mesh.MeshAddress;
@@ -144,7 +145,8 @@ final class MeshSecurity {
     Metadata headers = new Metadata();
     if (settings.tls().tokenFile().isPresent()) {
       try (InputStream file = new FileInputStream(settings.tls().tokenFile().get())) {
-        String token = new String(file.readAllBytes(), StandardCharsets.US_ASCII).strip();
+        String token =
+            new String(TextInput.of(file).readAllBytes(), StandardCharsets.US_ASCII).strip();
         headers.put(AUTHORIZATION, BEARER + token);
       }
     }

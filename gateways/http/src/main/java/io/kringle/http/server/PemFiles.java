@@ -1,7 +1,6 @@
 package io.kringle.http.server;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.kringle.common.io.TextInput;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -46,7 +45,7 @@ public record PemFiles(Path chain, Path key) {
 
   SslContext load() throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates;
-    try (InputStream file = Files.newInputStream(chain)) {
+    try (InputStream file = TextInput.open(chain)) {
       certificates =
           CertificateFactory.getInstance("X.509").generateCertificates(file).stream()
               .map(X509Certificate.class::cast)
@@ -56,7 +55,7 @@ public record PemFiles(Path chain, Path key) {
       throw new GeneralSecurityException("no certificate in " + chain);
     }
     PublicKey publicKey = certificates.get(0).getPublicKey();
-    PrivateKey privateKey = parseKey(Files.readString(key, US_ASCII), publicKey);
+    PrivateKey privateKey = parseKey(TextInput.read(key), publicKey);
     requirePair(privateKey, publicKey);
     return SslContextBuilder.forServer(privateKey, certificates)
         .sslProvider(SslProvider.JDK)

@@ -2,12 +2,12 @@ package io.kringle.node.files;
 
 import io.kringle.auth.Claim;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.TextInput;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.TokenSettings;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -97,7 +97,7 @@ final class ClientToken {
 
   private static String content(String file) {
     try {
-      return Files.readString(Path.of(file)).strip();
+      return TextInput.read(Path.of(file)).strip();
     } catch (IOException unreadable) {
       // Without its cause: the name may be a token that was given in the wrong setting.
       throw new IllegalArgumentException(

@@ -2,9 +2,11 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.kringle.common.io.TextInput;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.Revocation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -82,7 +84,10 @@ final class RevocationFile {
     if (version.size() > LARGEST_BYTES) {
       throw new IOException("it has more than " + LARGEST_BYTES + " bytes");
     }
-    List<String> lines = Files.readAllLines(file, ISO_8859_1);
+    List<String> lines;
+    try (InputStream in = TextInput.open(file)) {
+      lines = new String(in.readAllBytes(), ISO_8859_1).lines().toList();
+    }
     read = version;
     inFile.clear();
     List<String> errors = new ArrayList<>();

@@ -1,9 +1,9 @@
 package io.kringle.sim.overlay;
 
+import io.kringle.common.io.TextInput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class ChurnScheduleParser {
    */
   static List<Event> read(Path file, int nodes, Duration duration) throws IOException {
     List<Event> events = new ArrayList<>();
-    try (BufferedReader reader = Files.newBufferedReader(file)) {
+    try (BufferedReader reader = TextInput.reader(file)) {
       int number = 0;
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         number++;

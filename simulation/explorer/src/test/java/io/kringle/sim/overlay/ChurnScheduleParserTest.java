@@ -75,7 +75,7 @@ class ChurnScheduleParserTest {
 
   @Test
   void rejectsInvalidUtf8() throws IOException {
-    Path file = Files.write(directory.resolve("bytes"), new byte[] {(byte) 0xff, (byte) 0xfe, 10});
+    Path file = Files.write(directory.resolve("bytes"), new byte[] {(byte) 0xff, (byte) 0xff, 10});
     assertThatThrownBy(() -> ChurnScheduleParser.read(file, 3, MINUTE))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("is not UTF-8 text");
