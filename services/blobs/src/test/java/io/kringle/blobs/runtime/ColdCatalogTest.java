@@ -7,6 +7,7 @@ import io.kringle.blobs.messages.Shards;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.testing.SimulatedMisses;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -30,7 +31,7 @@ class ColdCatalogTest extends BlobRing {
   @Test
   void aTermWithManyShardsInUseStartsWithoutBlocking() {
     start(1, 1);
-    IntStream.range(0, 600)
+    IntStream.range(0, 1_200)
         .mapToObj(i -> at(0).put(Path.of("blob " + i), BlobOptions.DEFAULT))
         .toList()
         .forEach(this::get);
@@ -75,7 +76,8 @@ class ColdCatalogTest extends BlobRing {
     run(5);
     long readsAtStart = SimulatedMisses.blockingReads(ring);
 
-    ring.crash(leader);
+    // After a crash, the next leader would respond while the name is still cached.
+    ring.pause(leader, Duration.ofMillis(1_200));
     CompletionStage<?> info = at(node).info(name);
 
     assertThat(get(info)).isNotNull();

@@ -30,6 +30,8 @@ final class ColdResultsTest {
           .register();
       KringleSaga<String> trips = ring.node(0).sagas().saga("trip", String.class);
       ring.get(trips.start("1", "ada"), LIMIT);
+      // The polls for the outcome load the results too, so none may come just before the end.
+      ring.run(Duration.ofSeconds(1));
       long readsAtStart = SimulatedMisses.blockingReads(ring);
 
       assertThat(ring.get(trips.outcome("1", LIMIT), LIMIT).failure()).contains("timed out");

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +130,8 @@ final class ColdBacklogTest {
     enqueue(200, 20_000, number -> TaskOptions.DEFAULT.tenant("tenant-" + number));
     restartCold();
 
+    unloadStates();
+
     assertThat(get(queue().status()).waiting()).isEqualTo(200);
   }
 
@@ -232,6 +235,15 @@ final class ColdBacklogTest {
 
   /** Leaves the leaders too little memory for their caches, until their rows are on disk. */
   private void dropIndexes() {
+    occupyMemory(limit -> new Ballast(1, limit));
+  }
+
+  /** Makes the leaders build their states again, later than the reads at the start of a term. */
+  private void unloadStates() {
+    occupyMemory(limit -> new Ballast(2 * limit, 0));
+  }
+
+  private void occupyMemory(LongFunction<Ballast> ofLimit) {
     List<LeaderMemory.Account> accounts = new ArrayList<>();
     for (int node = 0; node < ring.size(); node++) {
       SimulatedMisses.inStep(
@@ -239,7 +251,7 @@ final class ColdBacklogTest {
           node,
           services -> {
             LeaderMemory memory = services.memory();
-            LeaderMemory.Account account = memory.open(new Ballast(memory.limitBytes() - 35_000));
+            LeaderMemory.Account account = memory.open(ofLimit.apply(memory.limitBytes()));
             account.touch();
             accounts.add(account);
           });
@@ -248,18 +260,15 @@ final class ColdBacklogTest {
     accounts.forEach(LeaderMemory.Account::close);
   }
 
-  private record Ballast(long requiredBytes) implements LeaderMemory.Holder {
-    @Override
-    public long cachedBytes() {
-      return 0;
-    }
+  private record Ballast(long requiredBytes, long cachedBytes) implements LeaderMemory.Holder {
 
     @Override
     public void dropCaches() {}
 
     @Override
     public boolean canUnload() {
-      return false;
+      // Older states are unloaded only in favour of others that could be.
+      return true;
     }
 
     @Override
