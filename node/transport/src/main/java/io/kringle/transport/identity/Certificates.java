@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Creates and reads X.509 certificates (RFC 5280) with Ed25519 keys (RFC 8410). A node's id is a
+ * Creates and reads X.509 certificates (RFC 5280) with ECDSA keys (RFC 5758). A node's id is a
  * subject alternative name: the URI {@code kringle:node:} followed by the id in hexadecimal.
  */
 final class Certificates {
@@ -37,7 +37,7 @@ final class Certificates {
   /** "No well-defined expiration date" (RFC 5280, section 4.1.2.5). */
   static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
-  private static final byte[] ED25519 = Der.sequence(Der.object("1.3.101.112"));
+  private static final byte[] ECDSA_SHA256 = Der.sequence(Der.object("1.2.840.10045.4.3.2"));
   private static final String COMMON_NAME = "2.5.4.3";
   private static final String BASIC_CONSTRAINTS = "2.5.29.19";
   private static final String KEY_USAGE = "2.5.29.15";
@@ -113,13 +113,13 @@ final class Certificates {
         Der.sequence(
             Der.explicit(0, Der.integer(BigInteger.TWO)),
             Der.integer(serial),
-            ED25519,
+            ECDSA_SHA256,
             name(content.issuer()),
             Der.sequence(Der.time(content.from()), Der.time(content.until())),
             name(content.subject()),
             content.key().getEncoded(),
             Der.explicit(3, extensions(content, issuer.publicHalf())));
-    byte[] signed = Der.sequence(statement, ED25519, Der.bits(0, issuer.sign(statement)));
+    byte[] signed = Der.sequence(statement, ECDSA_SHA256, Der.bits(0, issuer.signAsDer(statement)));
     try {
       return parse(signed);
     } catch (CertificateException impossible) {

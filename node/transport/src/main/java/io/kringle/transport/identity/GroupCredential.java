@@ -70,7 +70,7 @@ final class GroupCredential {
   static boolean hasAdmitted(X509Certificate group, X509Certificate member) {
     try {
       member.verify(group.getPublicKey());
-      return SigningKey.isStrong(member.getPublicKey());
+      return SigningKey.isValid(member.getPublicKey());
     } catch (GeneralSecurityException forged) {
       return false;
     }

@@ -68,9 +68,9 @@ final class Issuers {
       return proven(Certificates.idOf(node.getPublicKey()), node, Optional.empty());
     }
     if (Certificates.isClient(node)) {
-      return SigningKey.isStrong(node.getPublicKey())
+      return SigningKey.isValid(node.getPublicKey())
           ? new CertificateVerdict.ClientKey(Certificates.clientId(node.getPublicKey()))
-          : unproven(node, "has no valid Ed25519 key");
+          : unproven(node, "has no valid P-256 key");
     }
     List<X509Certificate> path =
         chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
@@ -137,7 +137,9 @@ final class Issuers {
       return "is not valid before " + node.getNotBefore().toInstant();
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR
         && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
-      return "is self-signed: admit the node with 'kringle ring-key admit'";
+      return "is self-signed: admit a member with 'kringle ring-key admit', or give a client an"
+          + " access token (kringle.token) and the ring's certificate"
+          + " (kringle.security.issuers)";
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR) {
       return "belongs to another ring: its issuer is " + node.getIssuerX500Principal().getName();
     } else if (reason == BasicReason.INVALID_SIGNATURE) {

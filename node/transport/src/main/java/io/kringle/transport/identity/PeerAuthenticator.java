@@ -78,9 +78,22 @@ public final class PeerAuthenticator {
    * @param clock decides which certificates are valid
    */
   public PeerAuthenticator(Mode mode, Supplier<Credentials> source, InstantSource clock) {
+    if (mode != Mode.OPEN) {
+      requireSoundEcdsa(Runtime.version());
+    }
     this.mode = mode;
     this.source = source;
     this.clock = clock;
+  }
+
+  /** These releases accept a signature of zeros for every key (CVE-2022-21449). */
+  static void requireSoundEcdsa(Runtime.Version java) {
+    if ((java.feature() == 17 && java.update() < 3)
+        || (java.feature() == 18 && java.update() < 1)) {
+      throw new IllegalStateException(
+          "Java %s accepts forged certificates (CVE-2022-21449): use its latest update"
+              .formatted(java));
+    }
   }
 
   public Mode mode() {

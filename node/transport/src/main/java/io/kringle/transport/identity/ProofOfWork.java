@@ -71,8 +71,8 @@ public record ProofOfWork(int bits) {
   }
 
   CertificateVerdict check(PublicKey key, long nonce) {
-    if (!SigningKey.isStrong(key)) {
-      return new Unproven("the peer's key is weak: anyone can forge its signatures");
+    if (!SigningKey.isValid(key)) {
+      return new Unproven("the peer has no valid P-256 key");
     }
     Hashes hashes = new Hashes(key);
     int done = hashes.work(nonce);

@@ -114,9 +114,10 @@ public final class RingKey {
     }
 
     public Admission {
-      // Nodes are listed and revoked by the text of their key, which is unique for Ed25519 only.
-      if (!SigningKey.isStrong(node)) {
-        throw new IllegalArgumentException("the key of a node must be a valid Ed25519 key");
+      // Nodes are listed and revoked by the text of their key, which only a valid key has to
+      // itself.
+      if (!SigningKey.isValid(node)) {
+        throw new IllegalArgumentException("the key of a node must be a valid P-256 key");
       }
       word("name", name);
       tags = List.copyOf(tags);

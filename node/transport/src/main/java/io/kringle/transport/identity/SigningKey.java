@@ -1,6 +1,7 @@
 package io.kringle.transport.identity;
 
 import io.kringle.ring.Id;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -12,30 +13,20 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.regex.Pattern;
 
-/** An immutable Ed25519 key pair (RFC 8032). Only {@link #toPem} exposes the private key. */
+/**
+ * An immutable ECDSA key pair on the curve {@link P256}, which browsers accept too. Only {@link
+ * #toPem} exposes the private key.
+ */
 public final class SigningKey {
-  private static final String ALGORITHM = "Ed25519";
+  private static final String ALGORITHM = "EC";
 
-  /** The DER prefix of a public key in a certificate (RFC 8410, section 4). */
-  private static final byte[] PREFIX = {
-    0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00
-  };
+  /** A signature is r and s, each of {@link #PUBLIC_BYTES}. */
+  private static final String SIGNATURE = "SHA256withECDSAinP1363Format";
 
   static final int PUBLIC_BYTES = 32;
 
-  /** The y coordinates of the points of small order. Anyone can forge signatures for such keys. */
-  private static final List<String> SMALL_ORDER_POINTS =
-      List.of(
-          "0000000000000000000000000000000000000000000000000000000000000000",
-          "0100000000000000000000000000000000000000000000000000000000000000",
-          "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
-          "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
-          "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f");
-
-  private static final byte WITHOUT_SIGN = 0x7f;
   private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
 
   private final PrivateKey privateKey;
@@ -48,10 +39,16 @@ public final class SigningKey {
 
   public static SigningKey create() {
     try {
-      KeyPair pair = KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair();
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
+      generator.initialize(P256.PARAMETERS);
+      KeyPair pair = generator.generateKeyPair();
+      // Every second key has an odd y.
+      while (!isValid(pair.getPublic())) {
+        pair = generator.generateKeyPair();
+      }
       return new SigningKey(pair.getPrivate(), pair.getPublic());
     } catch (GeneralSecurityException missing) {
-      throw missing(missing);
+      throw P256.missing(missing);
     }
   }
 
@@ -67,13 +64,16 @@ public final class SigningKey {
           new SigningKey(
               keys.generatePrivate(new PKCS8EncodedKeySpec(Pem.first(Pem.PRIVATE_KEY, pem))),
               keys.generatePublic(new X509EncodedKeySpec(Pem.first(Pem.PUBLIC_KEY, pem))));
+      if (!isValid(read.publicHalf)) {
+        throw new IllegalArgumentException("it is not a key that Kringle has generated");
+      }
       byte[] probe = {1};
       if (!isSigned(read.publicHalf, probe, read.sign(probe))) {
         throw new IllegalArgumentException("its public key belongs to another private key");
       }
       return read;
     } catch (GeneralSecurityException malformed) {
-      throw new IllegalArgumentException("it is not an Ed25519 key", malformed);
+      throw new IllegalArgumentException("it is not a P-256 key", malformed);
     }
   }
 
@@ -93,10 +93,11 @@ public final class SigningKey {
     return HexFormat.of().formatHex(bytes(key));
   }
 
-  /** Returns the raw public key, which is the end of its encoded form. */
+  /** Returns the x coordinate of a P-256 key, and the last 32 bytes of any other key. */
   static byte[] bytes(PublicKey key) {
     byte[] encoded = key.getEncoded();
-    return Arrays.copyOfRange(encoded, encoded.length - PUBLIC_BYTES, encoded.length);
+    int end = encoded.length - (P256.isCurveOf(key) ? PUBLIC_BYTES : 0);
+    return Arrays.copyOfRange(encoded, end - PUBLIC_BYTES, end);
   }
 
   /**
@@ -114,25 +115,14 @@ public final class SigningKey {
 
   /** Parses a raw public key; throws an {@link IllegalArgumentException} if it is invalid. */
   static PublicKey publicKey(byte[] bytes) {
-    byte[] encoded = Arrays.copyOf(PREFIX, PREFIX.length + PUBLIC_BYTES);
-    System.arraycopy(bytes, 0, encoded, PREFIX.length, PUBLIC_BYTES);
-    try {
-      return KeyFactory.getInstance(ALGORITHM).generatePublic(new X509EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException malformed) {
-      throw new IllegalArgumentException("it is not an Ed25519 public key", malformed);
-    }
+    return P256.keyAt(new BigInteger(1, bytes))
+        .orElseThrow(() -> new IllegalArgumentException("it is not a P-256 public key"));
   }
 
-  /** Whether a key is an Ed25519 key whose signatures require the private key. */
-  static boolean isStrong(PublicKey key) {
-    byte[] encoded = key.getEncoded();
-    if (encoded.length != PREFIX.length + PUBLIC_BYTES
-        || !Arrays.equals(PREFIX, 0, PREFIX.length, encoded, 0, PREFIX.length)) {
-      return false;
-    }
-    byte[] y = bytes(key);
-    y[PUBLIC_BYTES - 1] &= WITHOUT_SIGN;
-    return !SMALL_ORDER_POINTS.contains(HexFormat.of().formatHex(y));
+  /** Whether a key is the one that its {@link #text} stands for, and so a point of the curve. */
+  static boolean isValid(PublicKey key) {
+    return P256.isCurveOf(key)
+        && P256.keyAt(new BigInteger(1, bytes(key))).filter(key::equals).isPresent();
   }
 
   /** Returns the id derived from this key, which applies unless a certificate assigns another. */
@@ -150,18 +140,18 @@ public final class SigningKey {
 
   byte[] sign(byte[] message) {
     try {
-      Signature signature = Signature.getInstance(ALGORITHM);
+      Signature signature = Signature.getInstance(SIGNATURE);
       signature.initSign(privateKey);
       signature.update(message);
       return signature.sign();
     } catch (GeneralSecurityException missing) {
-      throw missing(missing);
+      throw P256.missing(missing);
     }
   }
 
   static boolean isSigned(PublicKey by, byte[] message, byte[] signature) {
     try {
-      Signature check = Signature.getInstance(ALGORITHM);
+      Signature check = Signature.getInstance(SIGNATURE);
       check.initVerify(by);
       check.update(message);
       return check.verify(signature);
@@ -170,8 +160,12 @@ public final class SigningKey {
     }
   }
 
-  private static IllegalStateException missing(GeneralSecurityException cause) {
-    return new IllegalStateException("this JVM does not support Ed25519", cause);
+  /** Signs in the form that certificates use (RFC 3279, section 2.2.3). */
+  byte[] signAsDer(byte[] message) {
+    byte[] both = sign(message);
+    return Der.sequence(
+        Der.integer(new BigInteger(1, both, 0, PUBLIC_BYTES)),
+        Der.integer(new BigInteger(1, both, PUBLIC_BYTES, PUBLIC_BYTES)));
   }
 
   /** Returns the public key only. */

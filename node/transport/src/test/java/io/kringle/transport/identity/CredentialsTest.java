@@ -26,6 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CredentialsTest {
+  private static final String NOT_ON_CURVE =
+      "0000000000000000000000000000000000000000000000000000000000000001";
   private static final Instant NOW = Instant.parse("2050-01-02T03:04:05Z");
 
   private final RingKey ring = RingKey.create("bakery", NOW);
@@ -89,11 +91,20 @@ class CredentialsTest {
   }
 
   @Test
-  void onlyEd25519KeysAreAdmitted() throws IOException {
+  void onlyP256KeysAreAdmitted() throws IOException {
     PublicKey rsa = Certificates.ofPem(resource("node-2.pem")).get(0).getPublicKey();
 
     assertThatThrownBy(() -> Admission.of(rsa, Optional.empty(), "node", Duration.ofDays(1)))
-        .hasMessageContaining("must be a valid Ed25519 key");
+        .hasMessageContaining("must be a valid P-256 key");
+  }
+
+  /** Chromium accepts neither keys nor signatures of the type Ed25519. */
+  @Test
+  void theWholeChainHasAlgorithmsThatBrowsersAccept() {
+    assertThat(Certificates.ofPem(admit(Optional.empty()).pem()))
+        .hasSize(2)
+        .allMatch(certificate -> P256.isCurveOf(certificate.getPublicKey()))
+        .allMatch(certificate -> certificate.getSigAlgName().equals("SHA256withECDSA"));
   }
 
   @Test
@@ -130,7 +141,7 @@ class CredentialsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "short", "not base64!", "AAAA"})
+  @ValueSource(strings = {"", "short", "not base64!", "AAAA", NOT_ON_CURVE})
   void rejectsMalformedPublicKey(String text) {
     assertThatThrownBy(() -> SigningKey.publicKey(text))
         .isInstanceOf(IllegalArgumentException.class);

@@ -7,17 +7,22 @@ import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
 import io.kringle.transport.identity.RingKey.Admission;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.PublicKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECFieldFp;
+import java.security.spec.ECPoint;
+import java.security.spec.ECPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ProofOfWorkTest {
   private static final ProofOfWork ASKED = new ProofOfWork(10);
@@ -103,30 +108,19 @@ class ProofOfWorkTest {
                 + " (kringle.security.mode = public)");
   }
 
-  /** The signature says nothing: R is the neutral point, and S is zero. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "0000000000000000000000000000000000000000000000000000000000000000",
-        "0000000000000000000000000000000000000000000000000000000000000080",
-        "0100000000000000000000000000000000000000000000000000000000000000",
-        "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
-        "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc85",
-        "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
-        "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa",
-        "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f"
-      })
-  void rejectsWeakKeyWithForgeableSignatures(String shared) {
-    PublicKey anybodys = SigningKey.publicKey(shared);
-    byte[] signature = HexFormat.of().parseHex("01" + "00".repeat(63));
+  /** Both would have the id of the key with the same x. */
+  @Test
+  void rejectsAMirroredPointAndAPointBesideTheCurve() throws GeneralSecurityException {
+    ECPoint own = ((ECPublicKey) key.publicHalf()).getW();
+    BigInteger prime = ((ECFieldFp) P256.PARAMETERS.getCurve().getField()).getP();
+    BigInteger y = own.getAffineY();
 
-    assertThat(
-            IntStream.range(0, 256)
-                .mapToObj(message -> new byte[] {(byte) message})
-                .anyMatch(message -> SigningKey.isSigned(anybodys, message, signature)))
-        .isTrue();
-    assertThat(reason(new ProofOfWork(0).check(anybodys, 1)))
-        .contains("anyone can forge its signatures");
-    assertThat(SigningKey.isStrong(key.publicHalf())).isTrue();
+    for (BigInteger other : List.of(prime.subtract(y), y.add(BigInteger.TWO))) {
+      var point = new ECPublicKeySpec(new ECPoint(own.getAffineX(), other), P256.PARAMETERS);
+      PublicKey invalid = KeyFactory.getInstance("EC").generatePublic(point);
+
+      assertThat(reason(new ProofOfWork(0).check(invalid, 1))).contains("no valid P-256 key");
+    }
+    assertThat(SigningKey.isValid(key.publicHalf())).isTrue();
   }
 }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProof {
   private static final CertificateVerdict NOT_ADMITTED =
       new Unproven(
-          "rejected a node without a certificate: admit it with" + " 'kringle ring-key admit'");
+          "rejected a node without a certificate: admit a member with 'kringle ring-key admit', or"
+              + " start an application as a client (kringle.client) with an access token");
 
   private static final CertificateVerdict NOT_PUBLIC =
       new Unproven(
