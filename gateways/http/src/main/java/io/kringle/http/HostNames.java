@@ -6,11 +6,14 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +26,19 @@ final class HostNames {
 
   private final InetSocketAddress listening;
   private final Set<String> names = new TreeSet<>();
+  private final Supplier<List<String>> certified;
 
   /** The addresses of this machine that requests have used. */
   private final Set<InetAddress> own = ConcurrentHashMap.newKeySet();
 
-  /** Accepts the given names, {@code localhost}, and the addresses on which the node listens. */
-  HostNames(InetSocketAddress listening, Collection<String> names) {
+  /**
+   * Accepts the given names, {@code localhost}, and the addresses on which the node listens.
+   *
+   * @param certified supplies further names and addresses: those in the present TLS certificate
+   */
+  HostNames(
+      InetSocketAddress listening, Collection<String> names, Supplier<List<String>> certified) {
+    this.certified = certified;
     this.listening = listening;
     this.names.add("localhost");
     names.forEach(name -> this.names.add(plain(name)));
@@ -46,7 +56,18 @@ final class HostNames {
       return true;
     }
     byte @Nullable [] address = NetUtil.createByteArrayFromIpAddressString(name);
-    return address != null && isOwn(address);
+    return certified.get().stream().anyMatch(host -> covers(host, plain(name), address))
+        || (address != null && isOwn(address));
+  }
+
+  /** A wildcard stands for the first label of a name (RFC 9525, section 6.3). */
+  private static boolean covers(String certified, String name, byte @Nullable [] address) {
+    if (address != null) {
+      return Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(certified));
+    }
+    int dot = name.indexOf('.');
+    return plain(certified).equals(name)
+        || (dot > 0 && plain(certified).equals("*" + name.substring(dot)));
   }
 
   private boolean isOwn(byte[] bytes) {

@@ -72,7 +72,7 @@ public final class HttpFrontend implements Frontend {
     names.addAll(settings.names());
     BrowserRules browsers =
         new BrowserRules(
-            new HostNames(at, names),
+            new HostNames(at, names, () -> tls.map(Tls::hosts).orElse(List.of())),
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
     ServerLimits limits = ServerLimits.of(gateway, settings.storeTimeout());

@@ -19,9 +19,11 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Loads a certificate chain and its private key from two PEM files.
@@ -35,6 +37,9 @@ public record PemFiles(Path chain, Path key) {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN ((?:RSA |EC )?)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
 
+  /** The kinds dNSName and iPAddress of alternative names (RFC 5280, section 4.2.1.6). */
+  private static final List<Object> HOST_KINDS = List.of(2, 7);
+
   private static final int SEQUENCE = 0x30;
   private static final int OCTETS = 0x04;
   private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
@@ -43,7 +48,10 @@ public record PemFiles(Path chain, Path key) {
     return List.of(Files.getLastModifiedTime(chain), Files.getLastModifiedTime(key));
   }
 
-  SslContext load() throws IOException, GeneralSecurityException {
+  /** A TLS context, and the DNS names and IP addresses in its certificate. */
+  record Loaded(SslContext context, List<String> hosts) {}
+
+  Loaded load() throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates;
     try (InputStream file = TextInput.open(chain)) {
       certificates =
@@ -57,10 +65,20 @@ public record PemFiles(Path chain, Path key) {
     PublicKey publicKey = certificates.get(0).getPublicKey();
     PrivateKey privateKey = parseKey(TextInput.read(key), publicKey);
     requirePair(privateKey, publicKey);
-    return SslContextBuilder.forServer(privateKey, certificates)
-        .sslProvider(SslProvider.JDK)
-        .protocols("TLSv1.3", "TLSv1.2")
-        .build();
+    SslContext context =
+        SslContextBuilder.forServer(privateKey, certificates)
+            .sslProvider(SslProvider.JDK)
+            .protocols("TLSv1.3", "TLSv1.2")
+            .build();
+    return new Loaded(context, hosts(certificates.get(0)));
+  }
+
+  private static List<String> hosts(X509Certificate certificate) throws GeneralSecurityException {
+    return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+        .flatMap(Collection::stream)
+        .filter(name -> HOST_KINDS.contains(name.get(0)))
+        .map(name -> String.valueOf(name.get(1)))
+        .toList();
   }
 
   private PrivateKey parseKey(String pem, PublicKey publicKey) throws GeneralSecurityException {

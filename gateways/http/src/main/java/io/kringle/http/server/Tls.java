@@ -23,10 +23,11 @@ public final class Tls {
 
   private final PemFiles files;
 
-  /** Guarded by this, like the fields below. */
-  private SslContext context;
+  private volatile PemFiles.Loaded loaded;
 
+  /** Guarded by this, like the field below. */
   private List<FileTime> modified;
+
   private long lastCheck = System.nanoTime();
 
   /** Loads the files; throws {@link IllegalArgumentException} if they are unusable. */
@@ -34,7 +35,7 @@ public final class Tls {
     this.files = files;
     try {
       modified = files.modified();
-      context = files.load();
+      loaded = files.load();
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(explain(files, e), e);
     }
@@ -52,7 +53,7 @@ public final class Tls {
       try {
         List<FileTime> now = files.modified();
         if (!now.equals(modified)) {
-          context = files.load();
+          loaded = files.load();
           modified = now;
           LOG.info("HTTP reloaded its certificate from {}", files.chain());
         }
@@ -60,7 +61,12 @@ public final class Tls {
         LOG.warn("HTTP keeps its current certificate: {}", explain(files, e));
       }
     }
-    return context;
+    return loaded.context();
+  }
+
+  /** Returns the DNS names and IP addresses in the certificate that is in use. */
+  public List<String> hosts() {
+    return loaded.hosts();
   }
 
   /** Returns the first handler of a connection. A plain HTTP client gets a plain error response. */
