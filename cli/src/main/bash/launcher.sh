@@ -117,6 +117,9 @@ launch() {
   if [[ -t 1 ]]; then options+=(-Dkringle.terminal.out=true); fi
   if [[ -t 2 ]]; then options+=(-Dkringle.terminal.err=true); fi
 
+  # The commands that init prints must work although this script is not on the PATH.
+  if [[ ${1:-} == init ]]; then options+=("-Dkringle.launcher=$0"); fi
+
   # Split into words on purpose.
   # shellcheck disable=SC2206
   options+=(${KRINGLE_JAVA_OPTS:-})

@@ -19,6 +19,7 @@ import io.kringle.cli.node.RebalanceCommand;
 import io.kringle.cli.node.StatusCommand;
 import io.kringle.cli.peers.PeersCommand;
 import io.kringle.cli.sagas.SagaCommand;
+import io.kringle.cli.security.InitCommand;
 import io.kringle.cli.security.NodeKeyCommand;
 import io.kringle.cli.security.RingKeyCommand;
 import io.kringle.cli.security.TokenCommand;
@@ -49,6 +50,7 @@ final class Commands {
           group(
               "Get started",
               DemoCommand.class,
+              InitCommand.class,
               NodeCommand.class,
               StatusCommand.class,
               method(StoreCommands.class, "put"),

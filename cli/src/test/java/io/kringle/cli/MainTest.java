@@ -53,6 +53,7 @@ class MainTest {
     assertThat(commands)
         .containsExactlyInAnyOrder(
             "demo",
+            "init",
             "node",
             "leave",
             "rebalance",

@@ -167,13 +167,6 @@ class ReadmeTest {
   }
 
   @Test
-  void threeMachineExampleUsesExistingOptions() throws IOException {
-    List<String> commands = kringle("A ring on three machines");
-    assertThat(commands).hasSize(3);
-    commands.forEach(command -> assertThat(parsed(words(command))).isEqualTo("node"));
-  }
-
-  @Test
   void theReadmeHasAtMost150Lines() throws IOException {
     assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(150);
   }

@@ -29,7 +29,15 @@ class ReferenceDocTest {
 
   /** Of most commands; the document explains them once. */
   private static final Set<String> COMMON =
-      Set.of("--help", "--version", "--node", "--json", "--token", "--token-file", "--ca");
+      Set.of(
+          "--help",
+          "--version",
+          "--node",
+          "--json",
+          "--token",
+          "--token-file",
+          "--ca",
+          "--profile");
 
   private static CommandLine kringle() {
     PrintWriter ignored = new PrintWriter(new StringWriter());

@@ -91,8 +91,9 @@ public final class CallCommands {
             + " rest is the error body.",
         "A command that outlasts the caller's timeout gets SIGTERM, and SIGKILL five"
             + " seconds later. With --deduplicate, SIGTERM is sent one hour after that timeout.",
-        "$$KRINGLE_KEY holds the request's routing key and $$KRINGLE_REQUEST the request"
-            + " id. The command inherits the environment, except for $$KRINGLE_TOKEN.",
+        "$$KRINGLE_KEY holds the request's routing key and $$KRINGLE_REQUEST the request id. The"
+            + " command inherits the environment, except for $$KRINGLE_TOKEN and"
+            + " $$KRINGLE_PROFILE.",
         "A request goes to the node that owns its key, so run 'serve' at every node."
       })
   static int serve(

@@ -5,9 +5,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.Terminal;
-import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.HttpJson;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,14 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
 /** The options of every command that talks to a node: address, credentials and output format. */
 public final class ClientOptions {
-  private static final String DEFAULT_URL = "http://127.0.0.1:7070";
-  private static final int MAX_PORT = 0xFFFF;
+  @Option(
+      names = "--profile",
+      paramLabel = "FILE",
+      description =
+          "File that names the nodes, CA and token of a ring, from 'kringle init'. It replaces the"
+              + " variables. Default: $$KRINGLE_PROFILE.")
+  private Optional<Path> profile = Optional.empty();
 
   @Option(
       names = "--node",
@@ -31,7 +33,7 @@ public final class ClientOptions {
           "HTTP address of the node, as host:port or an http(s) URL. Given a"
               + " comma-separated list, the first address that accepts a connection is used."
               + " Default: $$KRINGLE_NODE, or "
-              + DEFAULT_URL
+              + NodeTarget.DEFAULT_URL
               + ".")
   private List<String> urls = new ArrayList<>();
 
@@ -52,7 +54,8 @@ public final class ClientOptions {
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "Trusted CA certificates, in PEM. Default: the JDK's trust store.")
+      description =
+          "Trusted CA certificates, in PEM. Default: $$KRINGLE_CA, or the JDK's trust store.")
   private Optional<Path> issuers = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -60,16 +63,15 @@ public final class ClientOptions {
 
   /** Creates a client for the selected nodes. No connection is opened yet. */
   public NodeClient client() {
-    String given =
-        urls.isEmpty() ? System.getenv().getOrDefault("KRINGLE_NODE", "") : String.join(",", urls);
-    List<URI> nodes =
-        Stream.of((given.isEmpty() && urls.isEmpty() ? DEFAULT_URL : given).split(",", -1))
-            .map(text -> parse(text.strip()))
-            .toList();
-    boolean usesTls = nodes.stream().anyMatch(node -> node.getScheme().equals("https"));
+    Optional<String> nodes = Optional.of(String.join(",", urls)).filter(any -> !urls.isEmpty());
+    NodeTarget target =
+        NodeTarget.of(
+            new NodeTarget.Options(nodes, issuers, TokenResolver.find(token, tokenFile), profile),
+            System.getenv());
+    boolean usesTls = target.nodes().stream().anyMatch(node -> node.getScheme().equals("https"));
     Optional<SSLContext> tls =
-        usesTls ? Optional.of(TrustedIssuers.context(issuers)) : Optional.empty();
-    return new NodeClient(nodes, tls, TokenResolver.find(token, tokenFile));
+        usesTls ? Optional.of(TrustedIssuers.context(target.ca())) : Optional.empty();
+    return new NodeClient(target.nodes(), tls, target.token());
   }
 
   /** Creates a client for a command that acts on the node itself, and so must not fail over. */
@@ -81,22 +83,6 @@ public final class ClientOptions {
               + " URL");
     }
     return client;
-  }
-
-  private static URI parse(String text) {
-    try {
-      URI uri = URI.create(text.contains("://") ? text : "http://" + text);
-      boolean isHttp = List.of("http", "https").contains(String.valueOf(uri.getScheme()));
-      if (isHttp && uri.getHost() != null && uri.getPort() <= MAX_PORT) {
-        return uri;
-      }
-    } catch (IllegalArgumentException malformed) {
-      // Reported below.
-    }
-    throw CommandFailure.usage(
-        "the node address must be host:port or an http(s) URL, was '"
-            + TerminalEscapes.text(text)
-            + "'");
   }
 
   public boolean json() {

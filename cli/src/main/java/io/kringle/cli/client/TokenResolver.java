@@ -9,10 +9,13 @@ import java.util.Optional;
 public final class TokenResolver {
   public static final String VARIABLE = "KRINGLE_TOKEN";
 
+  /** Names a profile, which leads to a token too. */
+  public static final String PROFILE_VARIABLE = "KRINGLE_PROFILE";
+
   private TokenResolver() {}
 
   /**
-   * Returns the token from the option, the file or the environment, in that order.
+   * Returns the token from the option or the file.
    *
    * @throws CommandFailure if the token is malformed, or if other users can read the file
    */
@@ -20,12 +23,12 @@ public final class TokenResolver {
     if (given.isPresent() && file.isPresent()) {
       throw CommandFailure.usage("--token and --token-file are mutually exclusive");
     }
-    Optional<String> token =
-        given
-            .or(() -> file.map(TokenResolver::read))
-            .or(() -> Optional.ofNullable(System.getenv(VARIABLE)).filter(text -> !text.isEmpty()));
-    // The HTTP client would reject the token with a message that quotes it.
-    if (token.filter(text -> !text.matches("[A-Za-z0-9._~+/=-]+")).isPresent()) {
+    return given.or(() -> file.map(TokenResolver::read)).map(TokenResolver::checked);
+  }
+
+  /** The HTTP client would reject a malformed token with a message that quotes it. */
+  static String checked(String token) {
+    if (!token.matches("[A-Za-z0-9._~+/=-]+")) {
       throw CommandFailure.usage("the token contains invalid characters (not shown)");
     }
     return token;

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
           + " exit code.",
       "$$KRINGLE_FENCE holds the lease's fencing token. With --pool, $$KRINGLE_RESOURCE"
           + " holds the name of the leased resource. The command inherits the standard streams"
-          + " and the environment, except for $$KRINGLE_TOKEN.",
+          + " and the environment, except for $$KRINGLE_TOKEN and $$KRINGLE_PROFILE.",
       "If the lease is revoked or cannot be renewed, the command and all its processes"
           + " get SIGTERM, and SIGKILL before another client can acquire the lease. 'lease"
           + " run' then exits 125. It exits 124 if the lease does not become free in time."

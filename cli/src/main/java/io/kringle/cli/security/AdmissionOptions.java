@@ -45,6 +45,15 @@ final class AdmissionOptions {
 
   @Mixin private final IdOptions ids = new IdOptions();
 
+  AdmissionOptions() {}
+
+  /** Creates the options of one of the {@code founders} members that start a ring. */
+  AdmissionOptions(Duration expires, List<String> hosts, int founders) {
+    this.expires = expires;
+    this.hosts = hosts;
+    ids.expect(founders);
+  }
+
   /**
    * Signs a certificate and records it next to the ring key. By default, a node that was admitted
    * before keeps its id, name, tags and hosts, and a new node gets an id in the largest gap and is

@@ -32,6 +32,10 @@ final class IdOptions {
           "Output of 'kringle status --json', if 'ring-key list' lacks members or their moves.")
   private Optional<Path> members = Optional.empty();
 
+  void expect(int founders) {
+    expect = founders;
+  }
+
   boolean isGiven() {
     return expect != 1 || members.isPresent();
   }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
           + " five seconds later. If this process is killed, its commands get SIGTERM, and SIGKILL"
           + " after 300 ms.",
       "$$KRINGLE_TASK holds the task id and $$KRINGLE_ATTEMPT the attempt number. The command"
-          + " inherits the environment, except for $$KRINGLE_TOKEN."
+          + " inherits the environment, except for $$KRINGLE_TOKEN and $$KRINGLE_PROFILE."
     })
 final class TaskWorkCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();

@@ -42,6 +42,7 @@ public final class CommandEnvironment {
       }
     }
     environment.remove(TokenResolver.VARIABLE);
+    environment.remove(TokenResolver.PROFILE_VARIABLE);
   }
 
   private static void restore(Map<String, String> environment, String name, String saved) {

@@ -4,8 +4,11 @@ import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
 import io.kringle.common.access.Grant;
 import io.kringle.spi.FrontendContext;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,18 +26,38 @@ public final class Tokens {
   static final String KEY_PREFIX = Names.INTERNAL + "tokens/";
   private static final int PAGE_SIZE = 100;
 
+  /** Replaces the record of a revoked {@linkplain InitialTokens initial token}. */
+  private static final String REVOKED = "revoked";
+
   private final KringleStore store;
+  private final InitialTokens initial;
   private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
   public Tokens(KringleStore store) {
+    this(store, new InitialTokens(List.of()));
+  }
+
+  Tokens(KringleStore store, InitialTokens initial) {
     this.store = store;
+    this.initial = initial;
     recent = new TokenCache(this::read, System::nanoTime);
   }
 
   /** Returns the instance that all front ends of a node share. */
   public static Tokens of(FrontendContext context) {
-    return context.shared(Tokens.class, () -> new Tokens(context.node().store().onLoop()));
+    return context.shared(
+        Tokens.class, () -> new Tokens(context.node().store().onLoop(), initialTokens(context)));
+  }
+
+  private static InitialTokens initialTokens(FrontendContext context) {
+    Optional<Path> data = context.data();
+    try {
+      return data.isPresent() ? InitialTokens.in(data.get()) : new InitialTokens(List.of());
+    } catch (IOException unusable) {
+      throw new IllegalArgumentException(
+          "cannot read the initial tokens: " + unusable.getMessage(), unusable);
+    }
   }
 
   /** Returns the id in a text that is a token or an id; empty if the text is neither. */
@@ -94,13 +117,24 @@ public final class Tokens {
    * @return whether the token existed
    */
   public CompletionStage<Boolean> revoke(String id) {
-    return store
-        .delete(KEY_PREFIX + id)
-        .thenApply(
-            result -> {
-              recent.invalidate(id);
-              return result.written();
-            });
+    CompletionStage<Boolean> existed =
+        InitialTokens.isInitial(id)
+            ? markRevoked(id)
+            : store.delete(KEY_PREFIX + id).thenApply(WriteResult::written);
+    return existed.thenApply(
+        result -> {
+          recent.invalidate(id);
+          return result;
+        });
+  }
+
+  private CompletionStage<Boolean> markRevoked(String id) {
+    return read(id)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? store.put(KEY_PREFIX + id, REVOKED).thenApply(written -> true)
+                    : CompletableFuture.completedFuture(false));
   }
 
   /** Lists tokens, ordered by id. */
@@ -114,8 +148,11 @@ public final class Tokens {
                     page.next()));
   }
 
+  /** A node serves requests while it is still storing its initial tokens. */
   private CompletionStage<Optional<IssuedToken>> read(String id) {
-    return store.get(KEY_PREFIX + id).thenApply(Tokens::parse);
+    return store
+        .get(KEY_PREFIX + id)
+        .thenApply(entry -> entry.value().isPresent() ? parse(entry) : initial.find(id));
   }
 
   /** A record that names another id permits nothing, since that id would not revoke it. */

@@ -32,6 +32,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.Capacity;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.tokens.InitialTokenImport;
 import io.kringle.node.tokens.LiveTokens;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
@@ -151,7 +152,8 @@ public final class LiveNode implements Kringle {
         .handle(
             (joined, failure) ->
                 failure == null
-                    ? CompletableFuture.<Kringle>completedFuture(this)
+                    ? InitialTokenImport.start(this, platform.dataDirectory())
+                        .<Kringle>thenApply(tried -> this)
                     : abortStart(explain(failure)))
         .thenCompose(outcome -> outcome);
   }

@@ -165,8 +165,7 @@ final class ArchitectureTest {
             "webrtc"));
     layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
-        "cli",
-        allBut(layers, "auth", "codec", "routing", "replication", "storage", "testing", "grpc"));
+        "cli", allBut(layers, "codec", "routing", "replication", "storage", "testing", "grpc"));
     layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("bucket4j", List.of("api"));

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -34,13 +35,26 @@ final class SettingsFile {
    * @throws ConfigException if it is not HOCON
    */
   static Config read(Path file, KnownSettings known) {
-    Config all = parse(file).resolve();
+    Config all = parse(file).withFallback(location(file)).resolve();
     refuseMisplaced(all, known);
     if (!all.hasPath(KnownSettings.ROOT)) {
       throw new IllegalArgumentException(
           "the configuration file " + file + " has no object kringle { … } with settings");
     }
     return all.getConfig(KnownSettings.ROOT);
+  }
+
+  /** Defines <code>${CONFIG_DIR}</code>, so that a file can move with the files that it names. */
+  private static Config location(Path file) {
+    try {
+      // A pipe lies in no directory.
+      Path directory =
+          Files.isRegularFile(file) ? file.toRealPath().getParent() : Path.of("").toAbsolutePath();
+      return ConfigFactory.parseMap(
+          Map.of("CONFIG_DIR", String.valueOf(directory)), file.toString());
+    } catch (IOException unreadable) {
+      throw new IllegalArgumentException("cannot read the configuration file " + file, unreadable);
+    }
   }
 
   private static Config parse(Path file) {

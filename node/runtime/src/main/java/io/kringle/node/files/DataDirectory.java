@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code node.nonce}: see {@link PublicIdentity}
  *   <li>{@code node.crt}: the certificate with which a ring has admitted the node
  *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
+ *   <li>{@code initial-tokens.jsonl}: tokens that the node has yet to store in its ring
  *   <li>{@code revoked.txt}: see {@link RevocationFile}
  *   <li>{@code left.txt}: see {@link LeftMarker}
  *   <li>{@code peers.json}: see {@link PeersFile}

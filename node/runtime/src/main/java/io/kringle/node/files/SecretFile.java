@@ -33,6 +33,11 @@ public final class SecretFile {
     }
   }
 
+  /** Creates a directory that only its owner can use, unless it exists. */
+  public static void createDirectory(Path directory) throws IOException {
+    PrivateFiles.createDirectory(directory);
+  }
+
   /** Appends to a file, and creates it if necessary. */
   public static void append(Path file, String content) throws IOException {
     write(file, content.getBytes(UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);

@@ -75,7 +75,7 @@ final class SecuredRingTest {
 
   @Test
   void documentedCommandsCreateRingThatRejectsUnknownNodes() throws Exception {
-    List<String> commands = commands("### Five commands");
+    List<String> commands = commands("### Admitting a node");
     assertThat(commands).hasSize(5);
     bash(commands.subList(0, 4));
     bash(

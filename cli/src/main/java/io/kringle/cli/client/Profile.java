@@ -1,0 +1,64 @@
+package io.kringle.cli.client;
+
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.TerminalEscapes;
+import java.io.IOException;
+import java.io.Reader;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * A file with the values of {@code --node}, {@code --ca} and {@code --token-file} for one ring, as
+ * Java properties. Its paths are relative to the file.
+ */
+record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tokenFile) {
+  private static final List<String> KEYS = List.of("node", "ca", "token-file");
+
+  static Profile read(Path file) {
+    Properties values = new Properties();
+    try (Reader text = Files.newBufferedReader(file)) {
+      values.load(text);
+      // The keys are not quoted: the file may be a token that was given by mistake.
+      if (!values.containsKey("node") || !KEYS.containsAll(values.stringPropertyNames())) {
+        throw CommandFailure.usage(
+            file + " is not a profile: it must set node, and may set only ca and token-file too");
+      }
+      Path real = file.toRealPath();
+      return new Profile(
+          file,
+          NodeTarget.addresses(values.getProperty("node")).stream().map(NodeTarget::url).toList(),
+          path(real, values, "ca"),
+          path(real, values, "token-file"));
+    } catch (IOException | IllegalArgumentException unreadable) {
+      throw CommandFailure.usage(
+          "cannot read the profile " + file + ": " + unreadable.getClass().getSimpleName());
+    }
+  }
+
+  private static Optional<Path> path(Path profile, Properties values, String key) {
+    return Optional.ofNullable(values.getProperty(key))
+        .map(text -> profile.resolveSibling(text.strip()));
+  }
+
+  /** Returns the node that a URL, {@code host:port} or host names, if it is one of this profile. */
+  Optional<URI> find(String address) {
+    List<URI> matching =
+        nodes.stream()
+            .filter(
+                node ->
+                    address.equalsIgnoreCase(node.toString())
+                        || address.equalsIgnoreCase(node.getAuthority())
+                        || address.equalsIgnoreCase(node.getHost()))
+            .toList();
+    if (matching.size() > 1) {
+      throw CommandFailure.usage(
+          "'%s' stands for several nodes, %s: add the port"
+              .formatted(TerminalEscapes.text(address), matching));
+    }
+    return matching.stream().findFirst();
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.node.tokens;
+
+import io.kringle.Kringle;
+import io.kringle.auth.InitialTokens;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves the {@link InitialTokens} from the data directory of a node into its ring. */
+public final class InitialTokenImport {
+  private static final Logger LOG = LoggerFactory.getLogger(InitialTokenImport.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final Kringle node;
+  private final InitialTokens tokens;
+  private final Path file;
+
+  private InitialTokenImport(Kringle node, InitialTokens tokens, Path file) {
+    this.node = node;
+    this.tokens = tokens;
+    this.file = file;
+  }
+
+  /**
+   * Stores the tokens, retrying until the node ends, and then deletes their file.
+   *
+   * @param node has joined its ring
+   * @return completes normally after the first attempt, so an outage does not prevent a start
+   */
+  public static CompletionStage<Void> start(Kringle node, Optional<Path> data) {
+    Optional<Path> file = data.map(path -> path.resolve(InitialTokens.FILE)).filter(Files::exists);
+    try {
+      if (file.isPresent()) {
+        InitialTokens tokens = InitialTokens.in(data.orElseThrow());
+        return new InitialTokenImport(node, tokens, file.get()).attempt();
+      }
+    } catch (IOException unusable) {
+      LOG.warn("cannot read the initial tokens: {}", unusable.getMessage());
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<Void> attempt() {
+    return tokens
+        .storeIn(node.store())
+        .handle(
+            (stored, failure) -> {
+              if (failure == null) {
+                deleteFile();
+              } else if (!node.ended().toCompletableFuture().isDone()) {
+                node.clock().after(RETRY_DELAY, this::attempt);
+              }
+              return null;
+            });
+  }
+
+  private void deleteFile() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException kept) {
+      LOG.warn("cannot delete {}, which is no longer needed: {}", file, kept.toString());
+    }
+  }
+}
