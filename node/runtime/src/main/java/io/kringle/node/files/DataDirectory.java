@@ -175,10 +175,14 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Silently restricts new files, because RocksDB creates them according to the umask. */
+  /**
+   * Silently restricts the new files of RocksDB, which creates them according to the umask. All
+   * other files are created private, and those of blobs are too many to visit regularly.
+   */
   public void closeNewFiles() {
     try {
-      PrivateFiles.close(path);
+      PrivateFiles.close(records());
+      PrivateFiles.close(path.resolve(SCRATCH));
     } catch (IOException notNow) {
       LOG.debug("cannot restrict the permissions of {}: {}", path, NodeFiles.reason(notNow));
     }

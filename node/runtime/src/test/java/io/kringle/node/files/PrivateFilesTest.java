@@ -129,6 +129,19 @@ class PrivateFilesTest {
   }
 
   @Test
+  void theRegularCheckDoesNotVisitTheFilesOfBlobs() throws IOException {
+    try (DataDirectory directory = open()) {
+      Path blob = Files.createDirectories(data().resolve("blobs")).resolve("0a.data");
+      Files.write(blob, new byte[] {1});
+      setMode(blob, "rw-r--r--");
+
+      directory.closeNewFiles();
+
+      assertThat(mode(blob)).isEqualTo("rw-r--r--");
+    }
+  }
+
+  @Test
   void storageEngineFilesBecomeOwnerOnly() {
     try (Kringle node = Kringle.builder().data(data()).startAndWait()) {
       Await.join(node.locate("key"));
