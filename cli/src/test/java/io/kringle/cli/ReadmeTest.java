@@ -167,8 +167,8 @@ class ReadmeTest {
   }
 
   @Test
-  void theReadmeHasAtMost150Lines() throws IOException {
-    assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(150);
+  void theReadmeHasAtMost130Lines() throws IOException {
+    assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(130);
   }
 
   /** Continuous integration runs both commands, with further options for Maven. */

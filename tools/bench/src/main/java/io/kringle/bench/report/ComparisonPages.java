@@ -22,6 +22,13 @@ public final class ComparisonPages {
   /** Two systems count as level within this factor, because runs differ by about as much. */
   private static final double LEVEL = 1.2;
 
+  /** How Kringle compares with another system in one figure. */
+  private enum Outcome {
+    BETTER,
+    LEVEL,
+    WORSE
+  }
+
   private final ComparisonResults results;
 
   ComparisonPages(ComparisonResults results) {
@@ -40,29 +47,28 @@ public final class ComparisonPages {
     Map<Path, String> files = new LinkedHashMap<>();
     Path charts = root.resolve("docs/benchmarks");
     files.put(
+        charts.resolve("overview.svg"),
+        new SvgChart(results, "Operations per second (longer is better)")
+            .bars(Criterion.OVERVIEW, 3));
+    files.put(
         charts.resolve("throughput.svg"),
-        new SvgChart(results, "Throughput when warm (longer is better)").bars(Criterion.RATES));
+        new SvgChart(results, "Throughput when warm (longer is better)").bars(Criterion.RATES, 4));
     files.put(
         charts.resolve("latency.svg"),
         new SvgChart(results, "Median latency at low load (shorter is better)")
-            .bars(Criterion.LATENCIES));
+            .bars(Criterion.LATENCIES, 2));
     files.put(
         charts.resolve("cold-start.svg"),
-        new SvgChart(results, "Puts after a cold start (higher is better)").coldStart());
+        new SvgChart(results, "Writes after a cold start (higher is better)").coldStart());
     files.put(
         charts.resolve("ycsb.svg"),
-        new SvgChart(results, "YCSB throughput (longer is better)").bars(Criterion.YCSB));
+        new SvgChart(results, "YCSB throughput (longer is better)").bars(Criterion.YCSB, 3));
 
     ComparisonPages pages = new ComparisonPages(results);
-    List<Criterion> main =
-        Stream.of(Criterion.RATES, Criterion.LATENCIES, Criterion.COSTS)
-            .flatMap(List::stream)
-            .toList();
-    List<Criterion> all = Stream.concat(main.stream(), Criterion.YCSB.stream()).toList();
     Path readme = root.resolve("README.md");
-    files.put(readme, fill(Files.readString(readme), "verdict", pages.verdict(main)));
+    files.put(readme, fill(Files.readString(readme), "losses", pages.losses(Criterion.ALL)));
     Path page = root.resolve("docs/benchmarks.md");
-    String text = fill(Files.readString(page), "verdict", pages.verdict(all));
+    String text = fill(Files.readString(page), "verdict", pages.verdict(Criterion.ALL));
     text = fill(text, "costs", pages.table(Criterion.COSTS));
     files.put(page, fill(text, "conditions", pages.conditions()));
     return files;
@@ -80,36 +86,59 @@ public final class ComparisonPages {
 
   /** Lists, for each other system, the figures in which Kringle is better, level and worse. */
   String verdict(List<Criterion> criteria) {
+    return rivals(
+        "| compared with | Kringle is better | level | Kringle is worse |\n|---|---|---|---|\n",
+        other -> Stream.of(Outcome.values()).map(outcome -> figures(other, criteria, outcome)));
+  }
+
+  /** Lists every figure in which another system is better, beside what that system promises. */
+  String losses(List<Criterion> criteria) {
+    return rivals(
+        "| system | its promise, as measured | where it beats Kringle |\n|---|---|---|\n",
+        other -> Stream.of(promise(other), figures(other, criteria, Outcome.WORSE)));
+  }
+
+  private static String promise(Contender system) {
+    return switch (system) {
+      case KRINGLE, KRINGLE_FSYNC, KRINGLE_EMBEDDED -> "A failover loses no acknowledged write.";
+      case REDIS -> "A failover may lose acknowledged writes, and messages are not stored.";
+      case NATS -> "A failover loses no acknowledged write, but a read may be stale.";
+      case ETCD -> "A failover loses no acknowledged write, and all keys share one order.";
+      case HAZELCAST -> "Both sides of a partition accept writes, and messages are not stored.";
+    };
+  }
+
+  private String rivals(String header, Function<Contender, Stream<String>> cells) {
     StringBuilder table = new StringBuilder();
     if (distinct(Row::machine).contains(ComparisonResults.TRIAL)) {
       table.append("**These figures come from a shortened trial run. Do not rely on them.**\n\n");
     }
-    table.append("| compared with | Kringle is better | level | Kringle is worse |\n");
-    table.append("|---|---|---|---|\n");
+    table.append(header);
     for (Contender other : Contender.values()) {
-      if (other.counterpart() == other) {
-        continue;
+      if (other.counterpart() != other) {
+        table.append(row("**" + other.label + "**", cells.apply(other), cell -> cell));
       }
-      List<String> better = new ArrayList<>();
-      List<String> level = new ArrayList<>();
-      List<String> worse = new ArrayList<>();
-      for (Criterion criterion : criteria) {
-        OptionalDouble ours = criterion.of(results, other.counterpart());
-        OptionalDouble theirs = criterion.of(results, other);
-        if (ours.isPresent() && theirs.isPresent()) {
-          double ratio = ours.getAsDouble() / theirs.getAsDouble();
-          double factor = Math.max(ratio, 1 / ratio);
-          if (factor < LEVEL) {
-            level.add(criterion.label());
-          } else {
-            ((ratio > 1) == criterion.isRate() ? better : worse)
-                .add(criterion.label() + " " + Criterion.digits(factor) + "×");
-          }
-        }
-      }
-      table.append(row("**" + other.label + "**", Stream.of(better, level, worse), this::list));
     }
     return table.toString();
+  }
+
+  private String figures(Contender other, List<Criterion> criteria, Outcome wanted) {
+    List<String> figures = new ArrayList<>();
+    for (Criterion criterion : criteria) {
+      OptionalDouble ours = criterion.of(results, other.counterpart());
+      OptionalDouble theirs = criterion.of(results, other);
+      if (ours.isEmpty() || theirs.isEmpty()) {
+        continue;
+      }
+      double ratio = ours.getAsDouble() / theirs.getAsDouble();
+      double factor = Math.max(ratio, 1 / ratio);
+      Outcome unlessLevel = (ratio > 1) == criterion.isRate() ? Outcome.BETTER : Outcome.WORSE;
+      if ((factor < LEVEL ? Outcome.LEVEL : unlessLevel) == wanted) {
+        String suffix = wanted == Outcome.LEVEL ? "" : " " + Criterion.digits(factor) + "×";
+        figures.add(criterion.shortLabel() + suffix);
+      }
+    }
+    return list(figures);
   }
 
   private String table(List<Criterion> criteria) {

@@ -4,19 +4,21 @@ import java.util.Locale;
 
 /** A system in the comparison, in one configuration. */
 public enum Contender {
-  KRINGLE("Kringle memory", "#2f81f7"),
-  HAZELCAST("Hazelcast", "#d08700"),
-  REDIS("Redis", "#e5534b"),
-  NATS("NATS JetStream", "#2da44e"),
-  KRINGLE_OS("Kringle os", "#39b5d9"),
-  KRINGLE_FSYNC("Kringle fsync", "#8a6fe8"),
-  ETCD("etcd", "#8b949e");
+  KRINGLE("Kringle, default", Setup.DEFAULT, "#2f81f7"),
+  REDIS("Redis", Setup.DEFAULT, "#e5534b"),
+  NATS("NATS JetStream", Setup.DEFAULT, "#2da44e"),
+  KRINGLE_FSYNC("Kringle, fsync", Setup.SYNCED, "#8a6fe8"),
+  ETCD("etcd", Setup.SYNCED, "#8b949e"),
+  KRINGLE_EMBEDDED("Kringle, embedded", Setup.EMBEDDED, "#39b5d9"),
+  HAZELCAST("Hazelcast", Setup.EMBEDDED, "#d08700");
 
   final String label;
+  final Setup setup;
   final String colour;
 
-  Contender(String label, String colour) {
+  Contender(String label, Setup setup, String colour) {
     this.label = label;
+    this.setup = setup;
     this.colour = colour;
   }
 
@@ -25,12 +27,8 @@ public enum Contender {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the configuration of Kringle that is as durable as this system. */
+  /** Returns the configuration of Kringle that has the set-up of this system. */
   Contender counterpart() {
-    return switch (this) {
-      case HAZELCAST, REDIS, NATS -> KRINGLE;
-      case ETCD -> KRINGLE_FSYNC;
-      case KRINGLE, KRINGLE_OS, KRINGLE_FSYNC -> this;
-    };
+    return setup.contenders().get(0);
   }
 }

@@ -15,8 +15,10 @@ import java.util.stream.Stream;
 final class SvgChart {
   private static final int WIDTH = 880;
   private static final int ROW = 20;
+  private static final int LABELS = 148;
   private static final String STYLE =
       "text{font:13px sans-serif;fill:#1f2328}.head{font-weight:bold}.end{text-anchor:end}"
+          + ".note{opacity:.7}"
           + ".back{fill:#fff}line{stroke:#8b949e;stroke-opacity:.4}line.range{stroke:#1f2328;stroke-opacity:.7}"
           + "@media(prefers-color-scheme:dark){text{fill:#e6edf3}.back{fill:#0d1117}"
           + "line.range{stroke:#e6edf3}}";
@@ -31,35 +33,50 @@ final class SvgChart {
     text(16, 24, "head", title);
   }
 
-  /** Draws a panel of bars for each criterion, in two columns. Each panel has its own scale. */
-  String bars(List<Criterion> criteria) {
-    int top = 54;
-    for (int i = 0; i < criteria.size(); i += 2) {
-      int left = panel(criteria.get(i), 16, top);
-      top = Math.max(left, panel(criteria.get(i + 1), WIDTH / 2 + 8, top)) + 2 * ROW;
+  /**
+   * Draws a band for each set-up, with a panel of bars for each criterion. Each panel has its own
+   * scale, because only its systems are comparable.
+   */
+  String bars(List<Criterion> criteria, int columns) {
+    int width = (WIDTH - LABELS) / columns;
+    int y = 40;
+    for (Setup setup : Setup.values()) {
+      add("<line x1='16' x2='%d' y1='%d' y2='%2$d'/>", WIDTH - 16, y);
+      y += ROW;
+      text(16, y, "head", setup.description);
+      for (int first = 0; first < criteria.size(); first += columns) {
+        y += ROW + 2;
+        for (int column = 0; column < columns; column++) {
+          panel(criteria.get(first + column), setup, LABELS + column * width, y, width);
+        }
+        for (Contender system : setup.contenders()) {
+          y += ROW;
+          text(LABELS - 8, y, "end", system.label);
+        }
+      }
+      y += 14;
     }
-    return finish(top - ROW);
+    return finish(y);
   }
 
-  /** Returns the position of the panel's last line. */
-  private int panel(Criterion criterion, int left, int top) {
-    text(left, top, "head", criterion.label());
+  private void panel(Criterion criterion, Setup setup, int x, int top, int width) {
+    text(x, top, "note", criterion.label());
+    String longest = criterion.isRate() ? "rate-max" : "p50-ms";
     double max =
-        Stream.of(Contender.values())
-            .mapToDouble(
-                each -> metric(criterion, each, criterion.isRate() ? "rate-max" : "p50-ms"))
+        setup.contenders().stream()
+            .mapToDouble(each -> metric(criterion, each, longest))
             .max()
             .orElseThrow();
-    double scale = (criterion.isRate() ? 240 : 165) / max;
-    int x = left + 116;
+    // The rest of the width is for the figure.
+    double scale = (width - (criterion.isRate() ? 76 : 150)) / max;
     int y = top;
-    for (Contender system : Contender.values()) {
+    for (Contender system : setup.contenders()) {
+      y += ROW;
       OptionalDouble value = criterion.of(results, system);
       if (value.isEmpty()) {
+        text(x, y, "note", "not compared");
         continue;
       }
-      y += ROW;
-      text(x - 6, y, "end", system.label);
       double length = value.getAsDouble() * scale;
       add(
           "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
@@ -74,7 +91,6 @@ final class SvgChart {
       }
       text(x + length + 6, y, "", label);
     }
-    return y;
   }
 
   /** Returns another metric of a criterion's workload, or 0 if the system did not run it. */
@@ -113,8 +129,8 @@ final class SvgChart {
           "<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>",
           String.join(" ", points), system.colour);
       legend += ROW;
-      add("<circle cx='736' cy='%d' r='5' fill='%s'/>", legend - 4, system.colour);
-      text(748, legend, "", system.label);
+      add("<circle cx='728' cy='%d' r='5' fill='%s'/>", legend - 4, system.colour);
+      text(740, legend, "", system.label);
     }
     return finish(326);
   }

@@ -24,7 +24,7 @@ final class ComparisonPagesTest {
     }
     Map<Path, String> generated = ComparisonPages.generate(Checkout.root());
 
-    assertThat(generated).hasSize(6);
+    assertThat(generated).hasSize(7);
     for (Map.Entry<Path, String> file : generated.entrySet()) {
       assertThat(Files.readString(file.getKey()))
           .as("%s; regenerate it with -Dkringle.golden=write", file.getKey())
@@ -54,7 +54,23 @@ final class ComparisonPagesTest {
     assertThat(
             new ComparisonPages(results)
                 .verdict(List.of(Criterion.GETS, Criterion.PUTS, Criterion.ONE_PUT)))
-        .contains("| **etcd** | puts 2× | gets | one put 3× |", "| **Redis** | – | – | – |");
+        .contains(
+            "| **etcd** | writes 2× | reads | write latency 3× |", "| **Redis** | – | – | – |");
+  }
+
+  @Test
+  void theLossesIncludeYcsbAndCompareOnlyWithinASetup() {
+    ComparisonResults results =
+        new ComparisonResults(
+            List.of(
+                row("kringle", "ycsb-a", "rate", 1000),
+                row("kringle-embedded", "ycsb-a", "rate", 9000),
+                row("redis", "ycsb-a", "rate", 2000),
+                row("hazelcast", "ycsb-a", "rate", 2000)));
+
+    assertThat(new ComparisonPages(results).losses(Criterion.ALL))
+        .containsPattern("Redis.*\\| YCSB A 2× \\|")
+        .containsPattern("Hazelcast.*\\| – \\|");
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.kringle.bench.measure.Machine;
 import io.kringle.bench.report.Contender;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,20 +101,36 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
     Runtime.getRuntime().halt(0);
   }
 
+  /** Does what precedes the first start, and is not part of its time. */
+  void prepare() throws IOException, InterruptedException {
+    if (system == Contender.KRINGLE || system == Contender.KRINGLE_FSYNC) {
+      KringleServers.initialize(this);
+    }
+  }
+
   /** Starts the cluster if the member is 0, and otherwise only that embedded member. */
   Cluster join(int member) throws Exception {
     return switch (system) {
-      case KRINGLE -> KringleCluster.start(this, member, Durability.MEMORY);
-      case KRINGLE_OS -> KringleCluster.start(this, member, Durability.OS);
-      case KRINGLE_FSYNC -> KringleCluster.start(this, member, Durability.FSYNC);
+      case KRINGLE -> KringleServers.start(this, Durability.OS);
+      case KRINGLE_FSYNC -> KringleServers.start(this, Durability.FSYNC);
+      case KRINGLE_EMBEDDED -> KringleCluster.embed(this, member);
       case HAZELCAST -> new HazelcastCluster(this, member);
       case REDIS -> new RedisCluster(this);
       case NATS -> new NatsCluster(this);
-      case ETCD -> new EtcdCluster(this);
+      case ETCD -> new EtcdCluster(this, Optional.of(ServerCertificate.create(directory)));
     };
   }
 
-  private void start(int member, ProcessBuilder process) throws IOException {
+  /** Runs a command to its end, and throws with its output if it fails. */
+  static void run(ProcessBuilder command) throws IOException, InterruptedException {
+    Process process = command.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(String.join(" ", command.command()) + " failed: " + output);
+    }
+  }
+
+  void start(int member, ProcessBuilder process) throws IOException {
     process.redirectErrorStream(true).redirectOutput(log(member).toFile()).start();
   }
 

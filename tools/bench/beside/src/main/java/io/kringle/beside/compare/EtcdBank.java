@@ -46,7 +46,7 @@ final class EtcdBank implements Bank.Rival {
     Deployment deployment =
         new Deployment(Contender.ETCD, directory, FreeAddresses.of(2 * Cluster.MEMBERS));
     try {
-      return new EtcdBank(directory, new EtcdCluster(deployment));
+      return new EtcdBank(directory, new EtcdCluster(deployment, Optional.empty()));
     } catch (Exception | LinkageError failure) {
       deployment.printLogs();
       stop(directory);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Txn;
@@ -15,45 +16,76 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.OptionsUtil;
 import io.etcd.jetcd.options.PutOption;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
 
 /** Measures three etcd servers with default settings, through jetcd and at the leader. */
 final class EtcdCluster implements Cluster {
   private final KV store;
   private final String version;
 
-  EtcdCluster(Deployment deployment) throws Exception {
-    String all = Deployment.forAllMembers(i -> "m" + i + "=http://" + deployment.peerAddress(i));
+  /** Starts the servers, which use TLS for clients and among themselves if it is given. */
+  EtcdCluster(Deployment deployment, Optional<ServerCertificate> tls) throws Exception {
+    String scheme = tls.isPresent() ? "https://" : "http://";
+    String all = Deployment.forAllMembers(i -> "m" + i + "=" + scheme + deployment.peerAddress(i));
     for (int member = 0; member < MEMBERS; member++) {
       deployment.startServer(
           member,
-          ("--name m%d --initial-cluster %s --listen-client-urls http://%s"
-                  + " --advertise-client-urls http://%3$s --listen-peer-urls http://%s"
-                  + " --initial-advertise-peer-urls http://%4$s")
-              .formatted(member, all, deployment.address(member), deployment.peerAddress(member)));
+          ("--name m%d --initial-cluster %s --listen-client-urls %s --advertise-client-urls %3$s"
+                      + " --listen-peer-urls %s --initial-advertise-peer-urls %4$s")
+                  .formatted(
+                      member,
+                      all,
+                      scheme + deployment.address(member),
+                      scheme + deployment.peerAddress(member))
+              + tls.map(EtcdCluster::options).orElse(""));
     }
-    String leader = Deployment.await("a leader", () -> leader(deployment));
-    Client client = Client.builder().endpoints(leader).build();
+    String leader = Deployment.await("a leader", () -> leader(deployment, scheme, tls));
+    Client client = connect(leader, tls);
     version = client.getMaintenanceClient().statusMember(leader).get().getVersion();
     store = client.getKVClient();
   }
 
-  private static String leader(Deployment deployment) throws Exception {
+  private static Client connect(String url, Optional<ServerCertificate> tls) throws IOException {
+    ClientBuilder builder = Client.builder().endpoints(url);
+    if (tls.isPresent()) {
+      File trusted = tls.orElseThrow().certificate().toFile();
+      builder.sslContext(context -> context.trustManager(trusted));
+    }
+    return builder.build();
+  }
+
+  private static String leader(
+      Deployment deployment, String scheme, Optional<ServerCertificate> tls) throws Exception {
     for (int member = 0; member < MEMBERS; member++) {
-      String url = "http://" + deployment.address(member);
-      try (InputStream metrics = URI.create(url + "/metrics").toURL().openStream()) {
+      String url = scheme + deployment.address(member);
+      URLConnection connection = URI.create(url + "/metrics").toURL().openConnection();
+      if (connection instanceof HttpsURLConnection https) {
+        https.setSSLSocketFactory(tls.orElseThrow().clientContext().getSocketFactory());
+      }
+      try (InputStream metrics = connection.getInputStream()) {
         if (new String(metrics.readAllBytes(), UTF_8).contains("\netcd_server_is_leader 1")) {
           return url;
         }
       }
     }
     return null;
+  }
+
+  private static String options(ServerCertificate tls) {
+    return (" --cert-file %s --key-file %s --peer-cert-file %1$s --peer-key-file %2$s"
+            + " --peer-trusted-ca-file %1$s")
+        .formatted(tls.certificate(), tls.key());
   }
 
   @Override

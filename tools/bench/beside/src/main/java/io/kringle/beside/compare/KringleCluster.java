@@ -2,7 +2,6 @@ package io.kringle.beside.compare;
 
 import io.kringle.Durability;
 import io.kringle.Kringle;
-import io.kringle.KringleBuilder;
 import io.kringle.KringleStore;
 import io.kringle.KringleTopics;
 import io.kringle.NodeInfo;
@@ -16,31 +15,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Measures Kringle through the default Java API of an embedded node, with default node ids. */
+/** Measures Kringle through the default Java API of a member or a client. */
 record KringleCluster(KringleStore store, KringleTopics topics) implements Cluster {
   KringleCluster(Kringle node) {
     this(node.store(), node.topics());
   }
 
-  static KringleCluster start(Deployment deployment, int member, Durability durability)
+  /** Starts a member in this JVM, with its data in memory. */
+  static KringleCluster embed(Deployment deployment, int member)
       throws IOException, InterruptedException {
     if (member == 0) {
       deployment.startOtherJvms();
     }
-    KringleBuilder builder =
+    Kringle node =
         Kringle.builder()
             .listen(deployment.address(member))
             .seeds(Deployment.forAllMembers(deployment::address).split(","))
             .expect(MEMBERS)
-            .durability(durability);
-    if (durability != Durability.MEMORY) {
-      builder.data(deployment.data(member));
-    }
-    Kringle node = builder.startAndWait();
+            .durability(Durability.MEMORY)
+            .startAndWait();
     Deployment.await("three replicas of each arc", () -> isReplicated(node.describe().await()));
-    SubscriberLog deliveries = deployment.deliveries(member);
-    node.topics().subscribe(TOPIC, message -> deliveries.accept(message.payload())).await();
+    subscribe(node, deployment.deliveries(member));
     return new KringleCluster(node);
+  }
+
+  static void subscribe(Kringle node, SubscriberLog deliveries) {
+    node.topics().subscribe(TOPIC, message -> deliveries.accept(message.payload())).await();
   }
 
   private static boolean isReplicated(NodeInfo node) {

@@ -18,6 +18,7 @@ import io.nats.client.api.MessageInfo;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
 
 /**
- * Measures three NATS servers with a stream and a key-value bucket, each in memory with three
- * replicas. The client's key-value API blocks, so this class sends its requests asynchronously.
+ * Measures three NATS servers with a stream and a key-value bucket, each in files with three
+ * replicas, over TLS. The client's key-value API blocks, so this class sends its requests
+ * asynchronously.
  */
 final class NatsCluster implements Cluster {
   private static final String BUCKET = "records";
@@ -38,18 +41,39 @@ final class NatsCluster implements Cluster {
   /** The error codes of a write whose expected revision is outdated. */
   private static final Set<Integer> CONFLICTS = Set.of(10071, 10164);
 
+  private static final String CONFIGURATION =
+      """
+      tls { cert_file: '%s', key_file: '%s' }
+      cluster {
+        name: bench
+        listen: '%s'
+        routes: [%s]
+        tls { cert_file: '%1$s', key_file: '%2$s', ca_file: '%1$s' }
+      }
+      """;
+
+  private final SSLContext tls;
   private final List<Connection> connections = new ArrayList<>();
   private final Connection reads;
   private final JetStream writes;
   private final JetStream topic;
 
   NatsCluster(Deployment deployment) throws Exception {
-    String routes = Deployment.forAllMembers(i -> "nats://" + deployment.peerAddress(i));
+    ServerCertificate certificate = ServerCertificate.create(deployment.directory());
+    tls = certificate.clientContext();
+    String routes = Deployment.forAllMembers(i -> "'nats://" + deployment.peerAddress(i) + "'");
     for (int member = 0; member < MEMBERS; member++) {
+      Files.writeString(
+          deployment.data(member).resolve("nats.conf"),
+          CONFIGURATION.formatted(
+              certificate.certificate(),
+              certificate.key(),
+              deployment.peerAddress(member),
+              routes));
       deployment.startServer(
           member,
-          "-js -sd . -n %d -a 127.0.0.1 -p %s --cluster_name bench --cluster nats://%s --routes %s"
-              .formatted(member, deployment.port(member), deployment.peerAddress(member), routes));
+          "-c nats.conf -js -sd . -n %d -a 127.0.0.1 -p %s"
+              .formatted(member, deployment.port(member)));
     }
     for (int member = 0; member < MEMBERS; member++) {
       connections.add(connect(deployment, member));
@@ -60,10 +84,10 @@ final class NatsCluster implements Cluster {
     JetStreamManagement streams = connections.get(0).jetStreamManagement(impatient);
     StreamConfiguration.Builder stream = StreamConfiguration.builder().name(TOPIC).subjects(TOPIC);
     // The default retention of Kringle's topics.
-    stream.maxMessages(10_000).storageType(StorageType.Memory).replicas(MEMBERS);
+    stream.maxMessages(10_000).storageType(StorageType.File).replicas(MEMBERS);
     Deployment.await("the stream", () -> streams.addStream(stream.build()));
     KeyValueConfiguration.Builder bucket = KeyValueConfiguration.builder().name(BUCKET);
-    bucket.storageType(StorageType.Memory).replicas(MEMBERS);
+    bucket.storageType(StorageType.File).replicas(MEMBERS);
     Deployment.await(
         "the bucket", () -> connections.get(0).keyValueManagement().create(bucket.build()));
 
@@ -75,8 +99,8 @@ final class NatsCluster implements Cluster {
     }
   }
 
-  private static Connection connect(Deployment deployment, int member) throws InterruptedException {
-    Options.Builder options = Options.builder().server(deployment.address(member));
+  private Connection connect(Deployment deployment, int member) throws InterruptedException {
+    Options.Builder options = Options.builder().server(deployment.address(member)).sslContext(tls);
     // Lets concurrent requests share a write to the socket.
     options
         .dontForceFlushOnRequest()

@@ -1,8 +1,10 @@
 package io.kringle.beside.compare;
 
+import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
@@ -14,10 +16,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Measures a Redis primary with two replicas and no persistence, through Lettuce. Writes are
- * pipelined on one connection, and concurrent writes share one {@code WAIT} for a replica.
+ * Measures a Redis primary with two replicas, an append-only file and TLS, through Lettuce. Writes
+ * are pipelined on one connection, and concurrent writes share one {@code WAIT} for a replica.
  */
 final class RedisCluster implements Cluster {
+  /** Redis writes its file before it responds, and syncs it once a second. */
+  private static final String CONFIGURATION =
+      """
+      bind 127.0.0.1
+      port 0
+      save ""
+      appendonly yes
+      repl-diskless-sync-delay 0
+      tls-cert-file %s
+      tls-key-file %s
+      tls-ca-cert-file %1$s
+      tls-auth-clients no
+      tls-replication yes
+      """;
+
   private static final String COMPARE_AND_SET =
       "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2]) and 1"
           + " or 0";
@@ -37,16 +54,19 @@ final class RedisCluster implements Cluster {
   private CompletableFuture<Void> batch;
 
   RedisCluster(Deployment deployment) throws Exception {
+    ServerCertificate tls = ServerCertificate.create(deployment.directory());
     for (int member = 0; member < MEMBERS; member++) {
       Files.writeString(
           deployment.data(member).resolve("redis.conf"),
-          "bind 127.0.0.1\nsave \"\"\nrepl-diskless-sync-delay 0\n"
+          CONFIGURATION.formatted(tls.certificate(), tls.key())
               + (member == 0 ? "" : "replicaof 127.0.0.1 " + deployment.port(0)));
-      deployment.startServer(member, "./redis.conf --port " + deployment.port(member));
+      deployment.startServer(member, "./redis.conf --tls-port " + deployment.port(member));
     }
     RedisClient client = RedisClient.create();
+    SslOptions trust = SslOptions.builder().trustManager(tls.certificate().toFile()).build();
+    client.setOptions(ClientOptions.builder().sslOptions(trust).build());
     RedisCodec<String, byte[]> codec = RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE);
-    RedisURI primary = RedisURI.create("redis://" + deployment.address(0));
+    RedisURI primary = RedisURI.create("rediss://" + deployment.address(0));
     writes = Deployment.await("Redis", () -> client.connect(codec, primary)).async();
     reads = client.connect(codec, primary).async();
     Deployment.await(
@@ -57,7 +77,7 @@ final class RedisCluster implements Cluster {
     for (int member = 0; member < MEMBERS; member++) {
       SubscriberLog deliveries = deployment.deliveries(member);
       var subscriber =
-          client.connectPubSub(codec, RedisURI.create("redis://" + deployment.address(member)));
+          client.connectPubSub(codec, RedisURI.create("rediss://" + deployment.address(member)));
       subscriber.addListener(
           new RedisPubSubAdapter<>() {
             @Override

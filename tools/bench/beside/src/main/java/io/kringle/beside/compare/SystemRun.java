@@ -92,19 +92,16 @@ final class SystemRun {
     boolean scans = workload.equals("list") || workload.equals("ycsb-e");
     boolean topics = workload.equals("topic") || workload.equals("delivery");
     return switch (deployment.system()) {
-      case KRINGLE -> true;
-      case KRINGLE_OS -> !YCSB.contains(workload);
+      case KRINGLE, KRINGLE_EMBEDDED -> true;
       case KRINGLE_FSYNC, ETCD -> !topics;
-      case HAZELCAST, REDIS -> !scans;
-      case NATS -> !scans && !YCSB.contains(workload);
+      case HAZELCAST, REDIS, NATS -> !scans;
     };
   }
 
   /** Returns the length of the cold phase, which is longer where the members have to compile. */
   private int windows() {
     return switch (deployment.system()) {
-      case KRINGLE, HAZELCAST -> 8;
-      case KRINGLE_OS, KRINGLE_FSYNC -> 4;
+      case KRINGLE, KRINGLE_FSYNC, KRINGLE_EMBEDDED, HAZELCAST -> 6;
       case REDIS, NATS, ETCD -> 3;
     };
   }
@@ -113,6 +110,7 @@ final class SystemRun {
     if (selected.isEmpty()) {
       return;
     }
+    deployment.prepare();
     long start = System.nanoTime();
     cluster = deployment.join(0);
     cluster.put(KEYS.get(0), value).toCompletableFuture().join();

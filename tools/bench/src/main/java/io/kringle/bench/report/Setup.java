@@ -1,0 +1,25 @@
+package io.kringle.bench.report;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A way to run a system: where the load runs, how durable a write is, and whether traffic is
+ * encrypted. Only systems of one set-up are compared.
+ */
+enum Setup {
+  DEFAULT("A client and three servers, with TLS. Writes survive a crash of all processes."),
+  SYNCED("A client and three servers, with TLS. Writes survive a power failure."),
+  EMBEDDED("Three members inside the application, without TLS. Data is only in memory.");
+
+  final String description;
+
+  Setup(String description) {
+    this.description = description;
+  }
+
+  /** Returns the systems that run this way, of which the first is Kringle. */
+  List<Contender> contenders() {
+    return Stream.of(Contender.values()).filter(system -> system.setup == this).toList();
+  }
+}
