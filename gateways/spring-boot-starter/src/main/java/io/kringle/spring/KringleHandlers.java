@@ -9,16 +9,22 @@ import io.kringle.Kringle;
  *
  * <p>Each method is called once, in the order of the beans' {@code @Order}. If a method throws, the
  * application does not start.
+ *
+ * <pre>{@code
+ * KringleHandlers echo =
+ *     node -> node.services().service("echo", String.class, String.class).handle(text -> text);
+ * }</pre>
  */
+@FunctionalInterface
 public interface KringleHandlers {
   /**
    * Registers services, workers and listeners, so that even the first request from another node
    * finds its handler. Called after all singletons have been initialized.
    *
-   * @param node has not joined its ring yet, so waiting for an operation throws {@link
-   *     IllegalStateException}. Calls that end with {@code await()} belong in {@link #afterJoin}
+   * @param node has not joined its ring yet. The first wait for an operation makes it join at once,
+   *     ahead of the services that are registered later, so prefer {@link #afterJoin} for waits
    */
-  default void register(Kringle node) {}
+  void register(Kringle node);
 
   /**
    * Subscribes to topics, joins groups, opens watches, or waits for any other operation. Called

@@ -4,6 +4,9 @@ import io.kringle.EntityDefinition;
 import io.kringle.Kringle;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.node.process.PreparedNode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -16,10 +19,13 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
    */
   private static final int PHASE = Integer.MAX_VALUE / 4;
 
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+
   private final PreparedNode prepared;
   private final ObjectProvider<EntityDefinition<?, ?>> entities;
   private final ObjectProvider<KringleHandlers> handlers;
   private final ApplicationExecutors executors;
+  private volatile @Nullable KringleHandlers registering;
   private volatile boolean running;
   private volatile boolean stopped;
 
@@ -31,12 +37,23 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     this.executors = executors;
     this.entities = entities;
     this.handlers = handlers;
-    prepared =
-        PreparedNode.of(
-            builder,
-            "cannot wait for the node while beans are being initialized or in"
-                + " KringleHandlers.register, because it joins its ring only afterwards: move the"
-                + " call to KringleHandlers.afterJoin");
+    prepared = PreparedNode.of(builder, this::beforeWait);
+  }
+
+  /** A wait needs the ring. During the initialization of beans, no handler could serve it yet. */
+  private void beforeWait() {
+    KringleHandlers bean = registering;
+    if (bean == null) {
+      throw new IllegalStateException(
+          "cannot wait for the node while beans are being initialized, because it joins its ring"
+              + " only afterwards: move the call to KringleHandlers.afterJoin");
+    }
+    LOG.warn(
+        "{} waits in register, so the node joins its ring now. The first calls to a service that is"
+            + " registered later may fail with NO_SERVICE; to prevent that, move the wait to"
+            + " KringleHandlers.afterJoin",
+        bean.getClass().getName());
+    prepared.join();
   }
 
   Kringle node() {
@@ -51,7 +68,10 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
               + " context");
     }
     entities.forEach(bean -> node().entities().register(bean));
-    handlers.orderedStream().forEach(bean -> bean.register(node()));
+    for (KringleHandlers bean : handlers.orderedStream().toList()) {
+      registering = bean;
+      bean.register(node());
+    }
     prepared.join();
     running = true;
     handlers.orderedStream().forEach(bean -> bean.afterJoin(node()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
@@ -64,15 +65,24 @@ final class NodeLifecycleTest {
     final List<String> texts = new CopyOnWriteArrayList<>();
 
     @Override
+    public void register(Kringle node) {}
+
+    @Override
     public void afterJoin(Kringle node) {
       node.topics().subscribe("news", message -> texts.add(message.text())).await();
     }
   }
 
   static class EarlyReader implements KringleHandlers {
+    final List<String> texts = new CopyOnWriteArrayList<>();
+
     @Override
     public void register(Kringle node) {
-      node.topics().subscribe("news", message -> {}).await();
+      node.topics()
+          .topic("news", String.class)
+          .join("readers", (text, message) -> texts.add(text), GroupOptions.DEFAULT)
+          .await();
+      node.services().service("echo", String.class, String.class).handle(text -> text);
     }
   }
 
@@ -138,10 +148,16 @@ final class NodeLifecycleTest {
   }
 
   @Test
-  void waitingInRegisterFailsAndNamesAfterJoin() {
-    assertThatThrownBy(() -> Applications.of(EarlyReader.class).run())
-        .rootCause()
-        .hasMessageContaining("move the call to KringleHandlers.afterJoin");
+  void waitingInRegisterMakesTheNodeJoin() {
+    try (ConfigurableApplicationContext context = Applications.of(EarlyReader.class).run()) {
+      Kringle node = context.getBean(Kringle.class);
+      node.topics().topic("news", String.class).publish("fresh").await();
+
+      await().until(() -> context.getBean(EarlyReader.class).texts.contains("fresh"));
+      KringleService<String, String> echo =
+          node.services().service("echo", String.class, String.class);
+      assertThat(echo.call("k", "hey", CallOptions.timeout(Await.LIMIT)).await()).isEqualTo("hey");
+    }
   }
 
   @Test
@@ -149,6 +165,9 @@ final class NodeLifecycleTest {
     CompletableFuture<Kringle> joined = new CompletableFuture<>();
     KringleHandlers failing =
         new KringleHandlers() {
+          @Override
+          public void register(Kringle node) {}
+
           @Override
           public void afterJoin(Kringle node) {
             joined.complete(node);

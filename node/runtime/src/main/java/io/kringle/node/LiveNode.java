@@ -178,21 +178,23 @@ public final class LiveNode implements Kringle {
     Consumer<Kringle> beforeJoin = setup.getAndSet(null);
     if (beforeJoin != null) {
       try {
-        deferCalls(
-            Thread.currentThread(),
-            "cannot wait in beforeJoin, because the node joins its ring only afterwards: make the"
-                + " call after startAndWait() has returned (in a SimulatedRing, in the factory of"
-                + " the service)",
-            () -> beforeJoin.accept(this));
+        deferCalls(Thread.currentThread(), LiveNode::refuseWait, () -> beforeJoin.accept(this));
       } catch (Throwable thrown) {
         throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.reason(thrown), thrown);
       }
     }
   }
 
+  private static void refuseWait() {
+    throw new IllegalStateException(
+        "cannot wait in beforeJoin, because the node joins its ring only afterwards: make the call"
+            + " after startAndWait() has returned (in a SimulatedRing, in the factory of the"
+            + " service)");
+  }
+
   /** Runs a part of the setup, as described in {@link CallQueue#defer}. */
-  public void deferCalls(Thread caller, String waitRefusal, Runnable setupPart) {
-    calls.defer(caller, waitRefusal, setupPart);
+  public void deferCalls(Thread caller, Runnable onWait, Runnable setupPart) {
+    calls.defer(caller, onWait, setupPart);
   }
 
   private static KringleException explain(Throwable failure) {

@@ -16,25 +16,25 @@ import java.util.concurrent.CompletionException;
  */
 public final class PreparedNode implements AutoCloseable {
   private final Thread owner = Thread.currentThread();
-  private final String waitRefusal;
+  private final Runnable onWait;
   private final CompletableFuture<Kringle> opened = new CompletableFuture<>();
   private final CompletableFuture<Void> mayJoin = new CompletableFuture<>();
   private final CompletableFuture<Kringle> joined = new CompletableFuture<>();
 
-  private PreparedNode(String waitRefusal) {
-    this.waitRefusal = waitRefusal;
+  private PreparedNode(Runnable onWait) {
+    this.onWait = onWait;
   }
 
   /**
    * Starts a node, and blocks until it is about to join.
    *
-   * @param waitRefusal the message of the exception that this thread gets if it waits for an
-   *     operation before {@link #join}
+   * @param onWait runs before this thread waits for an operation, and must throw or call {@link
+   *     #join}
    * @throws KringleException if the node cannot start
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
-  public static PreparedNode of(NodeBuilder builder, String waitRefusal) {
-    PreparedNode prepared = new PreparedNode(waitRefusal);
+  public static PreparedNode of(NodeBuilder builder, Runnable onWait) {
+    PreparedNode prepared = new PreparedNode(onWait);
     builder.beforeJoin(prepared::pause).start().whenComplete(prepared::started);
     await(prepared.opened);
     return prepared;
@@ -44,7 +44,7 @@ public final class PreparedNode implements AutoCloseable {
     ((LiveNode) node)
         .deferCalls(
             owner,
-            waitRefusal,
+            onWait,
             () -> {
               opened.complete(node);
               mayJoin.join();
@@ -66,7 +66,7 @@ public final class PreparedNode implements AutoCloseable {
   }
 
   /**
-   * Joins the ring, and blocks until the node is serving.
+   * Joins the ring, and blocks until the node is serving. May be repeated.
    *
    * @throws KringleException if the node cannot join; it has then stopped
    */

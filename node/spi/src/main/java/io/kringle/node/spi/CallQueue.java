@@ -59,7 +59,7 @@ public final class CallQueue {
   /** The thread that runs the setup; null before and after. */
   private volatile @Nullable Thread deferring;
 
-  private volatile String waitRefusal = "";
+  private volatile Runnable beforeWait = () -> {};
 
   private volatile @Nullable Mailbox node;
   private volatile boolean closed;
@@ -118,7 +118,7 @@ public final class CallQueue {
     waiter.checkMayBlock();
   }
 
-  /** Refuses a wait in the application's setup, whose calls are held back. */
+  /** Intercepts a wait in the application's setup, whose calls are held back. */
   private final class SetupGuard implements Waiter {
     private final Waiter platform;
 
@@ -129,7 +129,7 @@ public final class CallQueue {
     @Override
     public void checkMayBlock() {
       if (Thread.currentThread() == deferring) {
-        throw new IllegalStateException(waitRefusal);
+        beforeWait.run();
       }
       platform.checkMayBlock();
     }
@@ -143,10 +143,12 @@ public final class CallQueue {
 
   /**
    * Runs the application's setup. Calls that the given thread makes meanwhile are held back until
-   * {@link #releaseDeferred}, and waiting for them throws with the given message.
+   * {@link #releaseDeferred}.
+   *
+   * @param onWait runs before that thread waits for a call, and must throw or end the setup
    */
-  public void defer(Thread caller, String refusal, Runnable setup) {
-    waitRefusal = refusal;
+  public void defer(Thread caller, Runnable onWait, Runnable setup) {
+    beforeWait = onWait;
     deferring = caller;
     try {
       setup.run();

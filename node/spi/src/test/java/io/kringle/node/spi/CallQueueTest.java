@@ -135,7 +135,9 @@ final class CallQueueTest {
     List<KringleFuture<String>> early = new ArrayList<>();
     calls.defer(
         Thread.currentThread(),
-        "not yet",
+        () -> {
+          throw new IllegalStateException("not yet");
+        },
         () -> {
           early.add(calls.read(stack -> "joined"));
           assertThatThrownBy(calls::checkMayBlock).hasMessage("not yet");

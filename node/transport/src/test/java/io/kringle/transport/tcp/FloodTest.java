@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /**
  * An address that begins handshakes without end harms no node but its own.
  *
- * <p>{@code -Dflood.samples=2000} measures longer, for docs/internals/performance.md.
+ * <p>{@code -Dflood.samples=2000} measures longer.
  */
 class FloodTest {
   private static final InstantSource CLOCK = InstantSource.system();
