@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.EncodedItem;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.HexFormat;
@@ -52,8 +52,7 @@ final class QueueDiscovery {
     int section = 0;
     int queues = 0;
     while (section < SECTIONS) {
-      List<ItemCollections.Item> page =
-          context.host().collections().items(context.id(), after, PAGE_BYTES);
+      List<EncodedItem> page = context.stored().page(after, PAGE_BYTES);
       if (!page.isEmpty() && page.get(0).key().startsWith(PartitionKeys.TASK)) {
         String position = page.get(0).key().substring(1);
         queues++;
