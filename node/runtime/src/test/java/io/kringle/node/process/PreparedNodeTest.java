@@ -17,7 +17,11 @@ final class PreparedNodeTest {
   private static PreparedNode prepare(Map<String, ?> settings) {
     NodeBuilder builder = new NodeBuilder();
     settings.forEach(builder::set);
-    return PreparedNode.of(builder, "join first");
+    return PreparedNode.of(
+        builder,
+        () -> {
+          throw new IllegalStateException("join first");
+        });
   }
 
   @Test
