@@ -32,9 +32,12 @@ final class AttributeCodec {
   /** Hash tables allocate more slots than they have entries. */
   private static final int MAX_ARRAY_ELEMENTS_PER_BYTE = 8;
 
-  /** Without their subpackages, which hold reflection and proxies. Primitives are in java.lang. */
+  /**
+   * Without their subpackages, which hold reflection and proxies. Primitives are in java.lang. The
+   * class of a {@code TimeZone}, and so a part of every {@code Calendar}, is in sun.util.calendar.
+   */
   private static final Set<String> JDK_PACKAGES =
-      Set.of("java.lang", "java.math", "java.net", "java.sql");
+      Set.of("java.lang", "java.math", "java.net", "java.sql", "sun.util.calendar");
 
   /** Not all of Spring: the known attacks use its packages aop, beans, core and transaction. */
   private static final List<String> PACKAGE_TREES =

@@ -9,12 +9,14 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.GregorianCalendar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.springframework.validation.MapBindingResult;
@@ -35,6 +37,8 @@ final class AttributeCodecTest {
             new CopyOnWriteArrayList<>(List.of(flash)),
             Map.of(Locale.UK, new HashSet<>(Set.of(BigDecimal.TEN, URI.create("a:b")))),
             ZonedDateTime.parse("2026-01-01T00:00+01:00[Europe/Oslo]"),
+            TimeZone.getTimeZone("Europe/Oslo"),
+            GregorianCalendar.from(ZonedDateTime.parse("2026-01-01T00:00Z")),
             new int[][] {{1}},
             new String[] {"a"})) {
       assertThat(codec.decode("a", codec.encode("a", value)).orElseThrow()).isEqualTo(value);
