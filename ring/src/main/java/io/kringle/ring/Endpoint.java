@@ -44,6 +44,10 @@ public record Endpoint(String host, int port) {
    * @throws IllegalArgumentException if the text is malformed
    */
   public static Endpoint parse(String text) {
+    if (text.contains("://")) {
+      throw new IllegalArgumentException(
+          "expected HOST:PORT, such as 127.0.0.1:7400, but was the URL '" + text + "'");
+    }
     int colon = text.lastIndexOf(':');
     if (colon <= 0) {
       throw new IllegalArgumentException("expected HOST:PORT, was '" + text + "'");

@@ -1,6 +1,7 @@
 package io.kringle.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,12 @@ class EndpointTest {
   })
   void distinguishesIpAddressesFromHostNames(String host, boolean isAddress) {
     assertThat(new Endpoint(host, 7400).isAddress()).isEqualTo(isAddress);
+  }
+
+  @Test
+  void aUrlIsNotMistakenForAnIpv6Address() {
+    assertThatThrownBy(() -> Endpoint.parse("http://127.0.0.1:7070"))
+        .hasMessageContainingAll("HOST:PORT", "URL");
   }
 
   @Test

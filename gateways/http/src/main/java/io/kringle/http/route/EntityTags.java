@@ -47,7 +47,8 @@ public record EntityTags(List<Tag> tags) {
       at = tag.end();
     }
     if (at < text.length() || tags.isEmpty()) {
-      throw badRequest(header + " must be * or a list of entity tags, was " + text);
+      throw badRequest(
+          header + " must be * or a list of entity tags in quotes, such as \"7\", was " + text);
     }
     return new EntityTags(List.copyOf(tags));
   }

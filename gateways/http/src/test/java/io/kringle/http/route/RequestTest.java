@@ -50,7 +50,8 @@ final class RequestTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "1", "\"1\" \"2\"", "\"1\", *"})
   void malformedTagsAreRejected(String text) {
-    assertThatThrownBy(() -> tags(text)).hasMessageContaining("must be * or a list");
+    assertThatThrownBy(() -> tags(text))
+        .hasMessageContainingAll("must be * or a list", "in quotes");
   }
 
   @Test

@@ -29,6 +29,10 @@ final class TargetCopy {
     if (parent == null || (Files.exists(target) && !Files.isRegularFile(target))) {
       throw new KringleException(Kind.INVALID, "cannot write " + target + ": not a regular file");
     }
+    if (Files.notExists(parent)) {
+      throw new KringleException(
+          Kind.INVALID, "cannot write " + target + ": its directory does not exist");
+    }
     // The pointer lets the next start of the node remove the temporary file after a crash.
     Path pointer = context.directory().newFile(BlobDirectory.POINTER);
     Path temporary =

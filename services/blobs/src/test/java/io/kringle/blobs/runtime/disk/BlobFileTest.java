@@ -1,6 +1,7 @@
 package io.kringle.blobs.runtime.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
@@ -168,6 +169,8 @@ class BlobFileTest extends DiskFixture {
     assertThat(target).hasBinaryContent(content);
     assertFails(Kind.INVALID, () -> file.copyTo(root, PATIENT, bytes -> {}));
     assertFails(Kind.INVALID, () -> file.copyTo(root.resolve("no/such"), PATIENT, bytes -> {}));
+    assertThatThrownBy(() -> file.copyTo(root.resolve("no/such"), PATIENT, bytes -> {}))
+        .hasMessageEndingWith("its directory does not exist");
     capacity = content.length;
     assertFails(Kind.NO_SPACE, () -> file.copyTo(root.resolve("other"), PATIENT, bytes -> {}));
     assertThat(list(root)).containsExactlyInAnyOrder(directory(), target);
