@@ -106,6 +106,12 @@ class InitCommandTest {
   }
 
   @Test
+  void onlyARingThatCanBecomeOkIsWaitedFor() {
+    assertThat(output("init --nodes a,b @/two")).contains("degraded").doesNotContain("--wait");
+    assertThat(output("init --nodes a,b,c @/three")).endsWith("status --wait 2m");
+  }
+
+  @Test
   void anExistingDirectoryStaysAsItIs() throws IOException {
     output("init --nodes a @");
     String key = Files.readString(file("ring.key"));
@@ -124,6 +130,7 @@ class InitCommandTest {
         "a:7400",
         "0.0.0.0",
         "client",
+        "localhost,b,c",
         "a,b,c --port 1,2",
         "a,b --local --port 7069",
         "a --expires 1s",
@@ -173,6 +180,16 @@ class InitCommandTest {
     assertThatThrownBy(() -> start("client")).hasMessageContaining("revoked");
     assertThat(run("get greeting --profile @/admin.profile --token " + token)).isNotZero();
     assertThat(output("token list --profile @/admin.profile").lines()).hasSize(1);
+  }
+
+  @Test
+  void aCertificateForAnotherHostIsNotBlamedOnItsIssuer() throws IOException {
+    output("init --nodes a --local --port %d --http-port %d @".formatted(freePort(), freePort()));
+    Files.move(admit("a", "--hosts a.example"), file("a/node.crt"), StandardCopyOption.ATOMIC_MOVE);
+    start("a");
+
+    assertThat(run("status --profile @/admin.profile")).isEqualTo(Exit.UNAVAILABLE);
+    assertThat(err.toString()).contains("--hosts").doesNotContain("--ca");
   }
 
   @Test

@@ -313,10 +313,19 @@ public final class NodeRequest {
     } else if (cause instanceof ConnectException) {
       return "cannot be reached";
     } else if (cause instanceof SSLException) {
-      return message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")
-          ? "does not use TLS: use http:// instead of https://"
-          : "has an untrusted certificate (pass its issuer with --ca): " + message;
+      return describeTls(message);
     }
     return "closed the connection: " + message;
+  }
+
+  /** The JDK tells these failures apart only by their messages. */
+  private static String describeTls(String message) {
+    if (message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
+      return "does not use TLS: use http:// instead of https://";
+    } else if (message.contains("No subject alternative") || message.contains("No name matching")) {
+      return "has a certificate for other hosts (renew it with 'ring-key admit --hosts'): "
+          + message;
+    }
+    return "has an untrusted certificate (pass its issuer with --ca): " + message;
   }
 }

@@ -2,10 +2,11 @@ package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.common.io.TextInput;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
 
   static Profile read(Path file) {
     Properties values = new Properties();
-    try (Reader text = Files.newBufferedReader(file)) {
+    try (Reader text = TextInput.reader(file)) {
       values.load(text);
       // The keys are not quoted: the file may be a token that was given by mistake.
       if (!values.containsKey("node") || !KEYS.containsAll(values.stringPropertyNames())) {
@@ -33,6 +34,8 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
           NodeTarget.addresses(values.getProperty("node")).stream().map(NodeTarget::url).toList(),
           path(real, values, "ca"),
           path(real, values, "token-file"));
+    } catch (CharConversionException utf16) {
+      throw CommandFailure.usage("cannot read the profile " + file + ": " + utf16.getMessage());
     } catch (IOException | IllegalArgumentException unreadable) {
       throw CommandFailure.usage(
           "cannot read the profile " + file + ": " + unreadable.getClass().getSimpleName());

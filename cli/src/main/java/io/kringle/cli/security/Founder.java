@@ -28,7 +28,10 @@ record Founder(String name, Endpoint ring, Endpoint http) {
    * often resolves to loopback, and a public address may belong to a router.
    */
   static Endpoint listening(Endpoint at) {
-    boolean isLoopback = at.host().matches("localhost|127(\\.\\d+){3}|::1");
-    return isLoopback ? at : new Endpoint("0.0.0.0", at.port());
+    return isLoopback(at) ? at : new Endpoint("0.0.0.0", at.port());
+  }
+
+  static boolean isLoopback(Endpoint at) {
+    return at.host().matches("localhost|127(\\.\\d+){3}|::1");
   }
 }

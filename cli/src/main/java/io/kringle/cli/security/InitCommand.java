@@ -31,6 +31,9 @@ import picocli.CommandLine.Parameters;
           + " It never overwrites anything."
     })
 public final class InitCommand implements Runnable {
+  /** The status of a smaller ring is never ok, so waiting for it would fail. */
+  private static final int FAULT_TOLERANT_SIZE = 3;
+
   private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
 
   /** A host name, an IPv4 address, or an IPv6 address without brackets. */
@@ -81,6 +84,7 @@ public final class InitCommand implements Runnable {
         ArgumentChecks.parsed(
             () -> IntStream.range(0, hosts.size()).mapToObj(this::founder).toList());
     requireDistinct(founders);
+    requireReachable(founders);
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandFailure.failed(
           directory + " exists, and a ring may depend on it: name a new directory");
@@ -139,6 +143,16 @@ public final class InitCommand implements Runnable {
     }
   }
 
+  private static void requireReachable(List<Founder> founders) {
+    List<Founder> onLoopback =
+        founders.stream().filter(node -> Founder.isLoopback(node.ring())).toList();
+    if (!onLoopback.isEmpty() && onLoopback.size() < founders.size()) {
+      throw CommandFailure.usage(
+          "the other machines cannot reach '%s': use that machine's host name or IP address"
+              .formatted(onLoopback.get(0).name()));
+    }
+  }
+
   private void printFiles() {
     String text =
         """
@@ -189,7 +203,13 @@ public final class InitCommand implements Runnable {
     System.out.println(
         "  export KRINGLE_PROFILE="
             + quoted(directory.resolve(RingDirectory.PROFILE).toAbsolutePath().normalize()));
-    System.out.println(kringle + " status --wait 2m");
+    if (founders.size() >= FAULT_TOLERANT_SIZE) {
+      System.out.println(kringle + " status --wait 2m");
+    } else {
+      System.out.println(kringle + " status");
+      System.out.println(
+          "The status stays 'degraded': only three or more nodes survive a failure.");
+    }
   }
 
   /** Returns a path as one word of a shell. */

@@ -85,6 +85,15 @@ class NodeTargetTest {
   }
 
   @Test
+  void aProfileMayHaveBeenSavedOnWindows() throws IOException {
+    Profile before = Profile.read(profile);
+
+    Files.writeString(profile, "\uFEFF" + Files.readString(profile).replace("\n", "\r\n"));
+
+    assertThat(Profile.read(profile)).isEqualTo(before);
+  }
+
+  @Test
   void aTokenFileThatIsMistakenForAProfileIsNotQuoted() {
     assertThatThrownBy(() -> Profile.read(directory.resolve("token")))
         .hasMessageContaining("is not a profile")
