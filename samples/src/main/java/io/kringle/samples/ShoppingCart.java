@@ -12,11 +12,11 @@ import java.util.Optional;
 
 /** A durable entity for each customer's shopping cart. */
 public final class ShoppingCart {
-  /** What callers need to know: the name, the commands and the reply. */
+  /** The name, the commands and the reply, which callers need. */
   public static final EntityType<Command, Cart> TYPE =
       EntityType.of("cart", Command.class, Cart.class);
 
-  /** What members register: the type, the initial state and the handler. */
+  /** The type, the initial state and the handler, which members register. */
   public static final DurableEntity<Cart, Command, Cart> ENTITY =
       DurableEntity.of(TYPE, Cart.class, new Cart(List.of()), ShoppingCart::handle);
 
