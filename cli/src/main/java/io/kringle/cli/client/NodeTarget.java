@@ -33,22 +33,24 @@ record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
       return of(given, Profile.read(profile.get()));
     }
     String nodes = given.nodes().or(() -> variable(environment, NODE_VARIABLE)).orElse(DEFAULT_URL);
+    Optional<Path> ca = given.ca().or(() -> variable(environment, CA_VARIABLE).map(Path::of));
     return new NodeTarget(
-        addresses(nodes).stream().map(NodeTarget::url).toList(),
-        given.ca().or(() -> variable(environment, CA_VARIABLE).map(Path::of)),
+        addresses(nodes).stream().map(address -> url(address, ca)).toList(),
+        ca,
         given
             .token()
             .or(() -> variable(environment, TokenResolver.VARIABLE).map(TokenResolver::checked)));
   }
 
   private static NodeTarget of(Options given, Profile profile) {
+    Optional<Path> ca = given.ca().or(profile::ca);
     List<URI> nodes =
         given
             .nodes()
             .map(
                 list ->
                     addresses(list).stream()
-                        .map(address -> profile.find(address).orElseGet(() -> url(address)))
+                        .map(address -> profile.find(address).orElseGet(() -> url(address, ca)))
                         .toList())
             .orElse(profile.nodes());
     if (given.token().isEmpty() && !profile.nodes().containsAll(nodes)) {
@@ -59,7 +61,7 @@ record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
     }
     return new NodeTarget(
         nodes,
-        given.ca().or(profile::ca),
+        ca,
         given.token().or(() -> TokenResolver.find(Optional.empty(), profile.tokenFile())));
   }
 
@@ -83,9 +85,11 @@ record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
     return Stream.of(list.split(",", -1)).map(String::strip).toList();
   }
 
-  static URI url(String text) {
+  /** With an authority, an address without a scheme means HTTPS, which protects the token. */
+  static URI url(String text, Optional<Path> ca) {
     try {
-      URI uri = URI.create(text.contains("://") ? text : "http://" + text);
+      String scheme = ca.isPresent() ? "https://" : "http://";
+      URI uri = URI.create(text.contains("://") ? text : scheme + text);
       boolean isHttp = List.of("http", "https").contains(String.valueOf(uri.getScheme()));
       if (isHttp && uri.getHost() != null && uri.getPort() <= MAX_PORT) {
         return uri;

@@ -29,10 +29,13 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
             file + " is not a profile: it must set node, and may set only ca and token-file too");
       }
       Path real = file.toRealPath();
+      Optional<Path> ca = path(real, values, "ca");
       return new Profile(
           file,
-          NodeTarget.addresses(values.getProperty("node")).stream().map(NodeTarget::url).toList(),
-          path(real, values, "ca"),
+          NodeTarget.addresses(values.getProperty("node")).stream()
+              .map(address -> NodeTarget.url(address, ca))
+              .toList(),
+          ca,
           path(real, values, "token-file"));
     } catch (CharConversionException utf16) {
       throw CommandFailure.usage("cannot read the profile " + file + ": " + utf16.getMessage());

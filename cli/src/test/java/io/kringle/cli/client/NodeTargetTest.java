@@ -43,6 +43,16 @@ class NodeTargetTest {
   }
 
   @Test
+  void anAddressWithoutASchemeUsesHttpsIfThereIsAnAuthority() {
+    assertThat(NodeTarget.of(NONE, Map.of("KRINGLE_NODE", "a:7070", "KRINGLE_CA", "x.crt")).nodes())
+        .containsExactly(A);
+    assertThat(withProfile(Optional.of("x:1"), Optional.of("of-x")).nodes())
+        .containsExactly(URI.create("https://x:1"));
+    assertThat(NodeTarget.of(NONE, Map.of("KRINGLE_NODE", "a:7070")).nodes())
+        .containsExactly(URI.create("http://a:7070"));
+  }
+
+  @Test
   void variablesNameAddressAuthorityAndToken() {
     NodeTarget target = NodeTarget.of(NONE, OTHER_RING);
 
