@@ -30,6 +30,9 @@ public final class InitialTokens {
   /** The name of the file in a data directory. */
   public static final String FILE = "initial-tokens.jsonl";
 
+  /** The tokens of a node that did not found its ring, or has restarted since. */
+  public static final InitialTokens NONE = new InitialTokens(List.of());
+
   /** Marks the ids of initial tokens, so that nodes without the file recognize them too. */
   private static final String ID_PREFIX = "1717a1";
 
@@ -76,6 +79,10 @@ public final class InitialTokens {
     return new InitialTokens(parsed);
   }
 
+  public boolean isEmpty() {
+    return tokens.isEmpty();
+  }
+
   /** Returns the content of the file. */
   public String text() {
     return tokens.stream()
@@ -85,6 +92,14 @@ public final class InitialTokens {
 
   Optional<IssuedToken> find(String id) {
     return tokens.stream().filter(token -> token.grant().id().equals(id)).findFirst();
+  }
+
+  /** Returns the record that {@link #storeIn} writes under a key, if any. */
+  public Optional<byte[]> record(String key) {
+    return tokens.stream()
+        .filter(token -> key.equals(Tokens.KEY_PREFIX + token.grant().id()))
+        .findFirst()
+        .map(IssuedToken::toBytes);
   }
 
   /** Stores each token that the ring has never had. May be repeated. */

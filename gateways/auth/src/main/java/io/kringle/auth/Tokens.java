@@ -35,7 +35,7 @@ public final class Tokens {
   private final SecureRandom random = new SecureRandom();
 
   public Tokens(KringleStore store) {
-    this(store, new InitialTokens(List.of()));
+    this(store, InitialTokens.NONE);
   }
 
   Tokens(KringleStore store, InitialTokens initial) {
@@ -53,7 +53,7 @@ public final class Tokens {
   private static InitialTokens initialTokens(FrontendContext context) {
     Optional<Path> data = context.data();
     try {
-      return data.isPresent() ? InitialTokens.in(data.get()) : new InitialTokens(List.of());
+      return data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
     } catch (IOException unusable) {
       throw new IllegalArgumentException(
           "cannot read the initial tokens: " + unusable.getMessage(), unusable);

@@ -19,6 +19,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Step;
+import io.kringle.node.tokens.InitialTokenImport;
 import io.kringle.node.tokens.PeerTokens;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
@@ -134,7 +135,12 @@ final class ProcessNode implements NodeInstance {
     host = new HostMonitor(storage, security, runtime);
     inbound = new InboundBatch(node);
     PeerTokens tokens =
-        new PeerTokens(identity.id(), security::token, this::call, this::tokenRejected);
+        new PeerTokens(
+            identity.id(),
+            security::token,
+            InitialTokenImport.read(config.data()),
+            this::call,
+            this::tokenRejected);
     security.identification().useTokens(tokens);
     transport =
         bind(

@@ -34,16 +34,21 @@ public final class InitialTokenImport {
    * @return completes normally after the first attempt, so an outage does not prevent a start
    */
   public static CompletionStage<Void> start(Kringle node, Optional<Path> data) {
-    Optional<Path> file = data.map(path -> path.resolve(InitialTokens.FILE)).filter(Files::exists);
+    InitialTokens tokens = read(data);
+    return tokens.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : new InitialTokenImport(node, tokens, data.orElseThrow().resolve(InitialTokens.FILE))
+            .attempt();
+  }
+
+  /** Returns the tokens in a data directory; none, with a warning, if their file is unusable. */
+  public static InitialTokens read(Optional<Path> data) {
     try {
-      if (file.isPresent()) {
-        InitialTokens tokens = InitialTokens.in(data.orElseThrow());
-        return new InitialTokenImport(node, tokens, file.get()).attempt();
-      }
+      return data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
     } catch (IOException unusable) {
       LOG.warn("cannot read the initial tokens: {}", unusable.getMessage());
+      return InitialTokens.NONE;
     }
-    return CompletableFuture.completedFuture(null);
   }
 
   private CompletionStage<Void> attempt() {

@@ -1,6 +1,7 @@
 package io.kringle.node.tokens;
 
 import io.kringle.auth.Claim;
+import io.kringle.auth.InitialTokens;
 import io.kringle.auth.TokenService;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
@@ -22,6 +23,8 @@ public record LiveTokens(NodeContext context) implements TokenService, FeatureRu
 
   @Override
   public CompletionStage<Optional<byte[]>> verify(Claim claim) {
-    return context.calls().ask((stack, done) -> TokenLookup.verify(stack, claim, done));
+    return context
+        .calls()
+        .ask((stack, done) -> TokenLookup.verify(stack, claim, InitialTokens.NONE, done));
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.node.tokens;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Claim;
 import io.kringle.auth.ClientAuthenticator;
+import io.kringle.auth.InitialTokens;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.node.spi.ApiFailures;
@@ -30,27 +31,31 @@ public final class PeerTokens implements AccessTokens {
    * Creates the tokens of an instance.
    *
    * @param own supplies the node's present token, if it has one
+   * @param initial the tokens that this node is about to store in its new ring
    * @param onRejected receives a token of this node that a member has rejected, and the reason
    */
   public PeerTokens(
       Id self,
       Supplier<Optional<String>> own,
+      InitialTokens initial,
       Mailbox node,
       BiConsumer<String, String> onRejected) {
     this.self = self;
     this.own = own;
     this.onRejected = onRejected;
-    clients = new ClientAuthenticator(claim -> lookUp(node, claim), System::nanoTime);
+    clients = new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime);
   }
 
   /** Bypasses the queue of calls, so that a busy application does not keep clients out. */
-  private static CompletionStage<Optional<byte[]>> lookUp(Mailbox node, Claim claim) {
+  private static CompletionStage<Optional<byte[]>> lookUp(
+      Mailbox node, Claim claim, InitialTokens initial) {
     CompletableFuture<Optional<byte[]>> found = new CompletableFuture<>();
     node.tell(
         stack ->
             TokenLookup.verify(
                 stack,
                 claim,
+                initial,
                 result -> {
                   if (result instanceof Result.Ok<Optional<byte[]>> ok) {
                     found.complete(ok.value());

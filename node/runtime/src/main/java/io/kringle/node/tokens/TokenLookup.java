@@ -1,6 +1,7 @@
 package io.kringle.node.tokens;
 
 import io.kringle.auth.Claim;
+import io.kringle.auth.InitialTokens;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -47,18 +48,29 @@ public final class TokenLookup {
     verify(
         stack,
         claim.get(),
+        InitialTokens.NONE,
         result -> responder.complete(result.map(token -> new TokenVerified(token.map(Bytes::of)))));
   }
 
-  /** Implements {@link io.kringle.auth.TokenService#verify}. */
-  static void verify(ProtocolStack stack, Claim claim, Consumer<Result<Optional<byte[]>>> done) {
+  /**
+   * Implements {@link io.kringle.auth.TokenService#verify}.
+   *
+   * @param initial stand in for absent records, because clients may arrive before they are stored
+   */
+  static void verify(
+      ProtocolStack stack,
+      Claim claim,
+      InitialTokens initial,
+      Consumer<Result<Optional<byte[]>>> done) {
     if (!stack.ring().isActive()) {
       done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the node is not part of a ring"));
     } else if (stack.ring().ownsArc()) {
       stack
           .records()
           .read(
-              claim.key(), TIMEOUT, read -> done.accept(read.map(found -> disclose(claim, found))));
+              claim.key(),
+              TIMEOUT,
+              read -> done.accept(read.map(found -> disclose(claim, found, initial))));
     } else {
       // The owner of the client's own id is the member to which it is connected anyway.
       stack
@@ -71,8 +83,12 @@ public final class TokenLookup {
     }
   }
 
-  private static Optional<byte[]> disclose(Claim claim, Versioned record) {
-    return record.value().map(Bytes::array).flatMap(claim::disclose);
+  private static Optional<byte[]> disclose(Claim claim, Versioned record, InitialTokens initial) {
+    return record
+        .value()
+        .map(Bytes::array)
+        .or(() -> initial.record(claim.key()))
+        .flatMap(claim::disclose);
   }
 
   private static Result<Optional<byte[]>> token(Message reply) {

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.auth.Claim;
+import io.kringle.auth.InitialTokens;
 import io.kringle.auth.TokenService;
+import io.kringle.auth.Tokens;
 import io.kringle.common.Sha256;
 import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.VirtualRing;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.AccessTokens.Verdict;
 import java.net.InetAddress;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +48,12 @@ final class PeerTokensTest {
   }
 
   private PeerTokens tokens(Id self, Optional<String> own, int node) {
-    return new PeerTokens(self, () -> own, step -> step.run(ring.stack(node)), (token, why) -> {});
+    return tokens(self, own, InitialTokens.NONE, node);
+  }
+
+  private PeerTokens tokens(Id self, Optional<String> own, InitialTokens initial, int node) {
+    return new PeerTokens(
+        self, () -> own, initial, step -> step.run(ring.stack(node)), (token, why) -> {});
   }
 
   private Verdict verify(PeerTokens tokens, String presented, Id from) {
@@ -60,6 +71,18 @@ final class PeerTokensTest {
     assertThat(grant.name()).isEqualTo("app");
     assertThat(member.isValid(grant)).isTrue();
     assertThat(member.isValid(Grant.OPEN)).isFalse();
+  }
+
+  @Test
+  void anInitialTokenIsAcceptedBeforeItIsStoredButNotOnceItIsRevoked() {
+    Tokens.Created created = InitialTokens.generate("client", Set.of(Role.READ), Instant.EPOCH);
+    InitialTokens initial = new InitialTokens(List.of(created.issued()));
+    PeerTokens early = tokens(ring.id(0), Optional.empty(), initial, 0);
+    PeerTokens late = tokens(ring.id(1), Optional.empty(), initial, 1);
+
+    assertThat(verify(early, created.text(), CALLER)).isInstanceOf(Verdict.Accepted.class);
+    ring.put(Claim.ofToken(created.text()).orElseThrow().key(), "revoked");
+    assertThat(verify(late, created.text(), CALLER)).isInstanceOf(Verdict.Rejected.class);
   }
 
   @Test
