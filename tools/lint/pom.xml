@@ -214,6 +214,8 @@
               <excludes>
                 <exclude>tools/bench/beside/**</exclude>
                 <exclude>.ci/**</exclude>
+                <!-- The archive has a copy of the samples. -->
+                <exclude>tools/dist/target/**</exclude>
               </excludes>
               <compilerArgs>
                 <arg>-Xdoclint:all/protected,-missing</arg>
@@ -242,6 +244,7 @@
               <!-- These need Playwright, which only the profile browser downloads. -->
               <testExcludes>
                 <testExclude>tools/browser/**</testExclude>
+                <testExclude>tools/dist/target/**</testExclude>
               </testExcludes>
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
