@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -136,6 +137,33 @@ class CatchingUpTest {
     cluster.run(20);
     assertThat(acceptor.sequences).isEmpty();
     assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 1, MANY));
+  }
+
+  @Test
+  void aNewRootLoadsWhatItHasMissedWhileMessagesArePublished() {
+    Cluster cluster = Cluster.fixed(39, 3);
+    Id ledger = Id.ofKey(TOPIC);
+    List<Taker> acceptors =
+        cluster.nodes.stream()
+            .map(node -> node.subscribe(SubscribeOptions.DEFAULT).confirmed())
+            .toList();
+    cluster.ledgers.unsettled(true);
+    cluster.run(2);
+    for (int i = 0; i < MANY; i++) {
+      cluster.ledgers.put(ledger, Bytes.utf8("missed"));
+    }
+    cluster.ledgers.evict(ledger);
+
+    cluster.ledgers.unsettled(false);
+    for (int i = 0; i < 100; i++) {
+      publish(cluster.rootOf(TOPIC), 1);
+      cluster.run(0.02);
+    }
+    cluster.run(5);
+
+    assertThat(acceptors)
+        .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(1, MANY + 100)));
+    assertThat(cluster.ledgers.blockingReads()).isZero();
   }
 
   @Test

@@ -14,9 +14,11 @@ import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -46,6 +48,8 @@ public final class FakeLedgers implements Ledgers {
     private boolean isDamaged;
     private boolean isUnsettled;
     private double unreadable;
+    private final Set<Item> onDisk = new HashSet<>();
+    private int blockingReads;
 
     Shared(Function<Id, Peer> closest) {
       this.closest = closest;
@@ -59,6 +63,16 @@ public final class FakeLedgers implements Ledgers {
     /** Whether no node can read what is here. */
     public void damaged(boolean is) {
       isDamaged = is;
+    }
+
+    /** Evicts the present items of a ledger from the cache. */
+    void evict(Id ledger) {
+      onDisk.addAll(of(ledger));
+    }
+
+    /** Returns the number of local reads that had to wait for an evicted item. */
+    int blockingReads() {
+      return blockingReads;
     }
 
     /** Whether no ledger has a leader. */
@@ -261,7 +275,27 @@ public final class FakeLedgers implements Ledgers {
 
   @Override
   public Optional<Page> readLocal(Id ledger, long after) {
-    return shared.isDamaged ? Optional.empty() : Optional.of(page(ledger, after));
+    Page page = page(ledger, after);
+    if (shared.onDisk.removeAll(page.items())) {
+      shared.blockingReads++;
+    }
+    return shared.isDamaged ? Optional.empty() : Optional.of(page);
+  }
+
+  @Override
+  public boolean prefetchLocal(Id ledger, long after, Runnable then) {
+    List<Item> items = page(ledger, after).items();
+    if (items.stream().anyMatch(shared.onDisk::contains)) {
+      world.after(
+          ONE_WAY,
+          () -> {
+            items.forEach(shared.onDisk::remove);
+            prefetchLocal(ledger, after, then);
+          });
+    } else {
+      then.run();
+    }
+    return true;
   }
 
   private Page page(Id ledger, long after) {

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Makes this node the root of topics once the ends of their ledgers are in memory. To a tree, the
- * wait is a later start of the node's leadership.
+ * Makes this node the root of topics, after loading what they have missed of their ledgers page by
+ * page. To a tree, the wait is a later start of the node's leadership.
  *
  * <p>Invariant: a topic waits at most once, and only while it is in the {@link TopicTable}.
  */
@@ -57,8 +57,8 @@ final class RootLoader {
   }
 
   private void loaded(TopicNode topic) {
-    if (loading.remove(topic)) {
-      topic.becomeRootIfLeading();
+    if (loading.remove(topic) && topic.catchUpIfLeading()) {
+      queued.add(topic);
     }
     startLoads();
   }

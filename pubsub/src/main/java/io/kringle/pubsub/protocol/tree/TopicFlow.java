@@ -17,6 +17,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Passes a topic's messages to local subscribers and to child nodes in the multicast tree, in order
@@ -87,18 +88,27 @@ final class TopicFlow {
     return log.hasBegun() ? log.last() : Long.MAX_VALUE;
   }
 
-  /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
-  boolean readLedger() {
-    Optional<Ledgers.Page> page = context.ledgers().readLocal(key, readFrom());
-    page.ifPresent(some -> enter(some.epochs()));
-    page.filter(some -> !log.hasBegun()).ifPresent(some -> log.begin(some.last()));
-    while (page.filter(some -> log.last() < some.last()).isPresent()) {
-      skipTo(page.get().first() - 1);
-      page.get().items().forEach(item -> log.offer(numbered(item)));
-      page = context.ledgers().readLocal(key, log.last());
+  /**
+   * Takes the next page of the local ledger, as its leader.
+   *
+   * @return the number of further messages; empty if the ledger is damaged
+   */
+  OptionalLong readLedger() {
+    Optional<Ledgers.Page> found = context.ledgers().readLocal(key, readFrom());
+    if (found.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    Ledgers.Page page = found.get();
+    enter(page.epochs());
+    if (!log.hasBegun()) {
+      log.begin(page.last());
+    }
+    if (log.last() < page.last()) {
+      skipTo(page.first() - 1);
+      page.items().forEach(item -> log.offer(numbered(item)));
     }
     down.send();
-    return page.isPresent();
+    return OptionalLong.of(Math.max(0, page.last() - log.last()));
   }
 
   /**

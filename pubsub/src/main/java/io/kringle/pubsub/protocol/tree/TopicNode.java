@@ -23,6 +23,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * This node's membership in the multicast tree of one topic. The node is the root while it leads
@@ -107,7 +108,7 @@ public final class TopicNode {
   }
 
   /**
-   * Makes this node the root if it leads the ledger, once the ledger's end is in memory; otherwise
+   * Makes this node the root if it leads the ledger, once it has caught up with it; otherwise
    * ensures that it has or seeks a parent.
    */
   public void updateRole() {
@@ -127,24 +128,35 @@ public final class TopicNode {
     return flow.readFrom();
   }
 
-  /** If the ledger is damaged, no subscriber is confirmed until another node leads it. */
-  void becomeRootIfLeading() {
+  /**
+   * Takes a page of the ledger, and becomes the root if that was the last. If the ledger is
+   * damaged, no subscriber is confirmed until another node leads it.
+   *
+   * @return whether the call must be repeated for a further page
+   */
+  boolean catchUpIfLeading() {
     if (isRoot || !context.ledgers().leads(key)) {
-      return;
+      return false;
     }
     up.leave();
     isRoot = true;
-    if (!flow.readLedger()) {
+    OptionalLong remaining = flow.readLedger();
+    if (remaining.isEmpty() || remaining.getAsLong() > 0) {
       isRoot = false;
-    } else if (isRoot) {
+      return remaining.isPresent();
+    }
+    if (isRoot) {
       nowConnected();
     }
+    return false;
   }
 
   /** Forwards committed items as the root, and returns the number of subscribers. */
   int appended(List<Ledgers.Item> items) {
-    // The append has brought the ledger's end into memory.
-    becomeRootIfLeading();
+    // The append has brought the ledger's end into memory, but not a backlog before it.
+    if (items.isEmpty() || items.get(0).sequence() - 1 <= readFrom()) {
+      catchUpIfLeading();
+    }
     updateRole();
     if (isRoot) {
       flow.appended(items);
