@@ -41,6 +41,7 @@ final class ColdBacklogTest {
           .nodes(3)
           .seed(1)
           .set("tasks.max-retained", "300")
+          .set("tasks.retention", "2m")
           .inlineHandlers()
           .start();
   private final List<Integer> started = new ArrayList<>();
@@ -126,13 +127,38 @@ final class ColdBacklogTest {
   }
 
   @Test
-  void theQueuesOfManyTenantsAreDiscovered() {
-    enqueue(200, 20_000, number -> TaskOptions.DEFAULT.tenant("tenant-" + number));
+  void oneStepEvictsAllOutcomesInMemoryAndThenExpiresAnotherTask() {
+    enqueue(250, 10, number -> TaskOptions.DEFAULT);
+    Registration worker = work(250);
+    ring.run(Duration.ofSeconds(1));
+    worker.close();
+    ring.run(Duration.ofSeconds(30));
+    IntFunction<TaskOptions> holder =
+        number -> TaskOptions.DEFAULT.unique("key-" + number).expireAfter("20s");
+    enqueue(20, 10, holder);
     restartCold();
+    ring.run(Duration.ofMinutes(2));
+    dropIndexes();
 
+    enqueue(20, 10, holder);
+
+    assertThat(get(queue().status()).waiting()).isEqualTo(20);
+  }
+
+  @Test
+  void theQueuesOfManyTenantsAreDiscovered() {
+    IntFunction<TaskOptions> tenant = number -> TaskOptions.DEFAULT.tenant("tenant-" + number);
+    enqueue(4_000, 1_000, tenant);
+    restartCold();
     unloadStates();
 
-    assertThat(get(queue().status()).waiting()).isEqualTo(200);
+    // These arrive during the discovery, for old and new tenants on both sides of it.
+    enqueue(200, 10, number -> tenant.apply(3_900 + number));
+    work(4_200);
+    ring.run(Duration.ofSeconds(1));
+
+    assertThat(started).hasSize(4_200);
+    assertThat(get(queue().status()).waiting()).isZero();
   }
 
   @Test

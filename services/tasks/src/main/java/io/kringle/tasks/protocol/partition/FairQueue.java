@@ -6,9 +6,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Picks a queue partition's next task by weighted round-robin. Priorities 0 to 3 are served in the
@@ -16,12 +18,18 @@ import java.util.Optional;
  *
  * <p>With {@code c} tenants in a priority, a tenant's first due task thus waits for at most 15 · c
  * others. A tenant's tasks with wall-clock times count as a separate tenant.
+ *
+ * <p>Invariant: every tenant queue before {@link #undiscovered} that has tasks is in memory. The
+ * rest are only stored, and no task starts until a {@link QueueDiscovery} has found them all.
  */
 final class FairQueue {
   private static final int[] SHARES = {8, 4, 2, 1};
 
   /** The assumed heap of a tenant queue without tasks. */
   private static final int QUEUE_BYTES = 320;
+
+  /** Sorts after the name of every tenant queue, and after the rest of every position. */
+  private static final String END = "~";
 
   private final TenantQueue.Source source;
   private final Map<String, TenantQueue> byName = new HashMap<>();
@@ -32,6 +40,10 @@ final class FairQueue {
   /** The remaining share of each priority in the current round. */
   private final int[] left = SHARES.clone();
 
+  /** The undiscovered tenant queues that have received tasks; they count towards the limit. */
+  private final Set<String> announced = new HashSet<>();
+
+  private String undiscovered = END;
   private long cachedBytes;
   private boolean isStalled;
 
@@ -42,17 +54,55 @@ final class FairQueue {
     }
   }
 
+  /** Forgets all tenant queues, which must then be {@linkplain #discovered found} in order. */
+  void beginDiscovery() {
+    clear();
+    undiscovered = "";
+  }
+
+  /** Adds the next tenant queue, given the position of its first stored task. */
   void discovered(String position) {
+    String name = PartitionKeys.tenantQueue(position);
+    undiscovered = name + END;
+    announced.remove(name);
     enter(position, Optional.of(position));
+  }
+
+  void endDiscovery() {
+    undiscovered = END;
+    announced.clear();
+  }
+
+  boolean isDiscovering() {
+    return !undiscovered.equals(END);
+  }
+
+  /** Returns a lower bound on the positions in the tenant queues that are not yet known. */
+  String undiscovered() {
+    return undiscovered;
+  }
+
+  /** Returns whether the discovery will find a task, so that it must not be added now. */
+  private boolean leavesToDiscovery(String position) {
+    boolean isAhead = position.compareTo(undiscovered) >= 0;
+    if (isAhead) {
+      announced.add(PartitionKeys.tenantQueue(position));
+    }
+    return isAhead;
   }
 
   /** Adds a waiting task that is stored or proposed. */
   void add(String position, TaskItem.OpenTask task) {
-    enter(position, Optional.empty()).add(position, task);
+    if (!leavesToDiscovery(position)) {
+      enter(position, Optional.empty()).add(position, task);
+    }
   }
 
   /** Puts back a task that never ran, together with the turn that its tenant and priority used. */
   void restore(String position, TaskItem.OpenTask task) {
+    if (leavesToDiscovery(position)) {
+      return;
+    }
     TenantQueue queue = enter(position, Optional.empty());
     queue.add(position, task);
     int priority = PartitionKeys.priority(position);
@@ -62,7 +112,7 @@ final class FairQueue {
   }
 
   long heapBytes() {
-    return (long) QUEUE_BYTES * byName.size();
+    return (long) QUEUE_BYTES * size();
   }
 
   long cachedBytes() {
@@ -77,10 +127,11 @@ final class FairQueue {
     cachedBytes = 0;
     byName.clear();
     turns.forEach(Deque::clear);
+    endDiscovery();
   }
 
   boolean contains(String queue) {
-    return byName.containsKey(queue);
+    return byName.containsKey(queue) || announced.contains(queue);
   }
 
   private TenantQueue enter(String position, Optional<String> first) {
@@ -100,7 +151,7 @@ final class FairQueue {
 
   /** Removes the next task; empty if none is due, or the queue {@linkplain #isStalled stalls}. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
-    isStalled = false;
+    isStalled = isDiscovering();
     Optional<CollectionView.Found<TaskItem.OpenTask>> next = withinShares();
     if (next.isEmpty() && !isStalled) {
       System.arraycopy(SHARES, 0, left, 0, SHARES.length);
@@ -110,8 +161,8 @@ final class FairQueue {
   }
 
   /**
-   * Returns whether the latest {@link #next} found its task on disk. No other task overtakes that
-   * one, so the order does not depend on the cache.
+   * Returns whether the latest {@link #next} found its task, or a tenant queue, on disk. No other
+   * task overtakes that one, so the order does not depend on the cache.
    */
   boolean isStalled() {
     return isStalled;
@@ -157,7 +208,7 @@ final class FairQueue {
   }
 
   int size() {
-    return byName.size();
+    return byName.size() + announced.size();
   }
 
   boolean hasDue() {

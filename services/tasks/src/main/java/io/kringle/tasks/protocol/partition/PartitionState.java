@@ -64,6 +64,7 @@ final class PartitionState implements TenantQueue.Source {
   private final PartitionClocks.Clock clock;
   private final ItemLoader loader;
   private final Runnable onLoaded;
+  private final QueueDiscovery discovery;
 
   /** A running task and its claim. */
   record Attempt(TaskItem.OpenTask task, TaskItem.Claim claim) {
@@ -84,7 +85,7 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   /**
-   * Loads the running attempts and discovers the tenant queues.
+   * Loads the running attempts, and begins to discover the tenant queues.
    *
    * @param onLoaded runs when waiting tasks have been loaded from disk
    */
@@ -95,6 +96,7 @@ final class PartitionState implements TenantQueue.Source {
     this.config = config;
     this.context = context;
     this.items = context.items();
+    this.discovery = new QueueDiscovery(items, fairQueue, context.newLoader(), onLoaded);
     this.lanes = new Lanes(items);
     this.workerNames = new WorkerNames(context.host().identities());
 
@@ -131,14 +133,13 @@ final class PartitionState implements TenantQueue.Source {
         .filter(metadata -> metadata.open() > 0)
         .isPresent()) {
       context.stored().page(PartitionKeys.TASK, FIRST_TASKS_BYTES);
-      QueueDiscovery.prefetch(context);
     }
   }
 
   private void discoverQueues() {
     // Avoids a scan across the deleted rows of a backlog.
     if (metadata.open() != 0) {
-      QueueDiscovery.forEachQueue(items, fairQueue::discovered);
+      discovery.begin();
     }
   }
 

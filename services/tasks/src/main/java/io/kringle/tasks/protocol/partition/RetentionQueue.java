@@ -2,7 +2,9 @@ package io.kringle.tasks.protocol.partition;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayDeque;
@@ -26,6 +28,7 @@ final class RetentionQueue {
 
   private final Supplier<Stream<Entry>> stored;
   private final Runnable dryRun;
+  private final ItemLoader loader;
 
   /** The oldest of the stored entries, or all of them, oldest first. */
   private Deque<Entry> entries = new ArrayDeque<>();
@@ -50,7 +53,9 @@ final class RetentionQueue {
 
   /** Loads all items with a key prefix; {@code entry} receives each with its task's id. */
   <T extends TaskItem> RetentionQueue(
-      CollectionView items, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
+      ServiceContext context, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
+    CollectionView items = context.items();
+    loader = context.newLoader();
     stored =
         () ->
             items
@@ -112,10 +117,14 @@ final class RetentionQueue {
         .toList();
   }
 
-  /** Adds to a batch the removal of the entries that are too old, or in the way of new ones. */
+  /**
+   * Adds to a batch the removal of the entries that are too old, or in the way of new ones. Entries
+   * that are on disk despite {@link #prefetch}, because an earlier batch of the same step has used
+   * up those in memory, are left to a later batch.
+   */
   void evict(CollectionView.WriteBatch draft, int added, long now, TasksConfig config) {
     int excess = size + added - config.maxRetained();
-    if (lacksEntries(excess)) {
+    if (lacksEntries(excess) && loader.isLoaded(dryRun, () -> {})) {
       load();
     }
     for (Entry oldest : entries) {

@@ -29,13 +29,13 @@ final class TaskCompleter {
     this.loader = partition.context.newLoader();
     this.outcomes =
         new RetentionQueue(
-            partition.items,
+            partition.context,
             TaskItem.TaskOutcome.class,
             PartitionKeys.OUTCOME,
             RetentionQueue.Entry::ofOutcome);
     this.dead =
         new RetentionQueue(
-            partition.items,
+            partition.context,
             TaskItem.DeadMarker.class,
             PartitionKeys.DEAD,
             RetentionQueue.Entry::ofDead);

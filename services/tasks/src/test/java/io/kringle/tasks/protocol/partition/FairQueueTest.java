@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Lines that are longer than the memory, and more than a new leader can look at. */
@@ -87,11 +88,16 @@ final class FairQueueTest {
 
   private void fill() {
     for (int i = 0; i < TENANTS * EACH; i++) {
-      TaskItem.OpenTask task = task(i % TENANTS);
-      String place = PartitionKeys.of(PartitionKeys.tenantQueue(task.task(), false, false), i, i);
-      collection.tasks.put(place, task);
-      collection.lines.add(place, task);
+      collection.lines.add(store(i % TENANTS, i), task(i % TENANTS));
     }
+  }
+
+  /** Returns the position of a new stored task. */
+  private String store(int tenant, int due) {
+    TaskItem.OpenTask task = task(tenant);
+    String place = PartitionKeys.of(PartitionKeys.tenantQueue(task.task(), false, false), due, due);
+    collection.tasks.put(place, task);
+    return place;
   }
 
   @Test
@@ -110,13 +116,35 @@ final class FairQueueTest {
   }
 
   @Test
+  void tasksAddedDuringADiscoveryStartAfterItAndAfterTheirTenantsStoredTasks() {
+    FairQueue queue = collection.lines;
+    List<String> stored = Stream.of(store(1, 1), store(2, 1)).sorted().toList();
+    queue.beginDiscovery();
+    queue.discovered(stored.get(0));
+
+    for (int tenant = 1; tenant <= 2; tenant++) {
+      queue.add(store(tenant, 2), task(tenant));
+    }
+
+    assertThat(queue.size()).isEqualTo(2);
+    assertThat(queue.next()).isEmpty();
+    assertThat(queue.isStalled()).isTrue();
+    queue.discovered(stored.get(1));
+    queue.endDiscovery();
+    assertThat(Stream.generate(queue::next).takeWhile(Optional::isPresent))
+        .extracting(next -> PartitionKeys.due(next.orElseThrow().key()))
+        .containsExactly(1L, 1L, 2L, 2L);
+  }
+
+  @Test
   void newLeaderReadsOnlyTasksItDispatches() {
     fill();
-    collection.lines = new FairQueue(collection);
+    collection.lines.beginDiscovery();
     collection.tasks.keySet().stream()
         .map(PartitionKeys::tenantQueue)
         .distinct()
         .forEach(collection.lines::discovered);
+    collection.lines.endDiscovery();
     assertThat(collection.lines.untilDue()).isPresent();
     for (int i = 0; i < 10; i++) {
       assertThat(collection.lines.next()).isPresent();
