@@ -123,6 +123,22 @@ final class MessageRelay {
     return leaves.covers(peer) || leaves.contains(peer);
   }
 
+  /**
+   * Returns whether a silent peer may be probed, which takes a connection. A distant peer is
+   * dialled only at the rate of optional connections, because under overload all of them are
+   * silent; its own neighbours watch it.
+   */
+  boolean admitProbe(Peer peer) {
+    if (!lacksConnection(peer) || isNear(peer.id())) {
+      return true;
+    }
+    boolean mayConnect = network.links().mayConnect(peer.id());
+    if (mayConnect) {
+      network.links().connect(peer);
+    }
+    return mayConnect;
+  }
+
   /** Whether a recent message to a peer, or the response to it, may have been relayed. */
   boolean isIndirect(Peer peer) {
     return lacksConnection(peer) || isRecent(targets.get(peer.id()), ROUND_TRIP);

@@ -55,7 +55,7 @@ final class RelayHops {
     Sent sent = new Sent(hop.sequence(), to, message, avoided, node.world.now());
     hops.put(sent.sequence, sent);
     bytes += size(message);
-    node.deadlines.set(sent, node.trips.timeout(to.id()));
+    node.deadlines.set(sent, node.trips.hopTimeout(to.id()));
     return true;
   }
 
@@ -114,6 +114,7 @@ final class RelayHops {
       // After a graceful close, the acknowledgement is itself relayed, and so is late.
       if (node.world.links().isConnected(to.id())) {
         node.trips.late(to.id());
+        node.trips.timedOut(to.id(), sequence, at);
         node.ring.suspect(to);
       }
       fail();

@@ -332,12 +332,15 @@ public final class Router implements Routing {
 
   private void acknowledged(Peer from, long sequence) {
     if (!unacknowledged.acknowledged(from, sequence) && !relay.hops.acknowledged(from, sequence)) {
+      node.trips.acknowledgedLate(from.id(), sequence, node.world.now());
       maintenance.acknowledged(from, sequence);
     }
   }
 
   private void silent(Peer peer, RoutedMessage routed) {
-    ring.suspect(peer);
+    if (relay.admitProbe(peer)) {
+      ring.suspect(peer);
+    }
     maintenance.doubt(peer);
     forwarder.silent(routed, peer);
   }

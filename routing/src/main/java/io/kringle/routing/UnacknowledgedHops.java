@@ -62,7 +62,7 @@ final class UnacknowledgedHops {
     }
     Sent sent = new Sent(sequence, to, routed, node.world.now());
     hops.put(sequence, sent);
-    node.deadlines.set(sent, node.trips.timeout(to.id()));
+    node.deadlines.set(sent, node.trips.hopTimeout(to.id()));
     routed.await(to);
     return true;
   }
@@ -130,6 +130,7 @@ final class UnacknowledgedHops {
         node.deadlines.set(this, left);
       } else {
         hops.remove(sequence);
+        node.trips.timedOut(to.id(), sequence, at);
         silence.accept(to, routed);
       }
     }

@@ -8,6 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Answers;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.Acks;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
@@ -184,6 +185,36 @@ class FaultsTest {
     answers.forEach((text, each) -> assertThat(each.isOnly(text)).as(text).isTrue());
     assertThat(handled).hasSize(600).allSatisfy((text, times) -> assertThat(times).isEqualTo(1));
     assertThat(ring.nodes).allMatch(node -> node.router.stats().inFlight() == 0);
+  }
+
+  @Test
+  void aSlowPeerGetsNoCopiesOnceItHasAcknowledgedLateAndIsWatchedCloselyAgainWhenItIsFast() {
+    TestRing ring = TestRing.of(2);
+    Node origin = ring.nodes.get(0);
+    Node slow = ring.nodes.get(1).echo();
+    Runnable send =
+        () -> {
+          origin.router.route(slow.peer.id(), new Word("hello"));
+          ring.run(Duration.ofMinutes(2));
+        };
+    ring.simulation.network().limit(1, message -> message instanceof Acks ? 3 : 0);
+    send.run();
+    long rerouted = origin.router.stats().rerouted();
+
+    send.run();
+    send.run();
+
+    assertThat(origin.router.stats().rerouted()).isEqualTo(rerouted).isPositive();
+
+    ring.simulation.network().limit(1, message -> 0);
+    for (int i = 0; i < 4; i++) {
+      send.run();
+    }
+    ring.simulation.network().cut(slow.peer.id(), origin.peer.id());
+    origin.router.route(slow.peer.id(), new Word("anyone?"));
+    ring.run(Duration.ofMillis(1_100));
+
+    assertThat(origin.router.stats().rerouted()).isGreaterThan(rerouted);
   }
 
   @Test

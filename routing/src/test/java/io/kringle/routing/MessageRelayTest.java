@@ -11,6 +11,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Answers;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.Acks;
 import io.kringle.routing.messages.RoutingMessage.Relayed;
 import io.kringle.routing.messages.RoutingMessage.Undeliverable;
 import io.kringle.routing.secure.SecureRoutingConfig;
@@ -94,6 +95,40 @@ class MessageRelayTest {
 
     assertThat(origin.ring.suspects()).contains(silent.peer);
     assertThat(target.relayed).containsExactly(new Word("around"));
+  }
+
+  @Test
+  void aSlowRelayIsNoLongerBypassedOnceItHasAcknowledgedLate() {
+    fillOrigin();
+    ring.simulation.network().limit(1, message -> message instanceof Acks ? 2 : 0);
+    Node relay = ring.nodes.get(1);
+    Runnable send =
+        () -> {
+          long number = ring.messages();
+          Bytes body = Bytes.of(origin.codec.encode(new Word("slow")));
+          origin.received(
+              relay.peer, new Relayed(number, relay.peer, target.peer, number, 1, body));
+          ring.run(SECOND.multipliedBy(25));
+        };
+    send.run();
+    long forwarded = origin.router.stats().forwarded();
+
+    send.run();
+
+    assertThat(origin.router.stats().forwarded()).isEqualTo(forwarded + 1);
+  }
+
+  @Test
+  void silentPeersWithoutAConnectionAreProbedAtTheRateOfOptionalDials() {
+    fillOrigin();
+    List<Node> distant = ring.nodes.subList(NODES / 2, NODES / 2 + 10);
+    distant.forEach(ring::vanish);
+
+    distant.forEach(node -> origin.ask(node.peer, "anyone?"));
+    ring.run(SECOND.multipliedBy(5));
+
+    assertThat(distant.stream().filter(node -> origin.ring.suspects().contains(node.peer)))
+        .hasSize(1);
   }
 
   @Test

@@ -28,6 +28,7 @@ public final class RoundTrips {
 
   private final long ackDelay;
   private final Map<Id, Estimate> estimates = new BoundedMap<>(MAX_PEERS);
+  private final Congestion congestion = new Congestion();
 
   public RoundTrips(Duration ackDelay) {
     this.ackDelay = ackDelay.toNanos();
@@ -40,6 +41,17 @@ public final class RoundTrips {
     } else {
       estimates.put(peer, new Estimate(nanos, true));
     }
+    congestion.acknowledged(peer, nanos, timeout(peer));
+  }
+
+  /** Notes a hop that has timed out, whose acknowledgement may still come. */
+  public void timedOut(Id peer, long sequence, long sentAt) {
+    congestion.timedOut(peer, sequence, sentAt);
+  }
+
+  /** Notes an acknowledgement for which no hop waits. */
+  public void acknowledgedLate(Id peer, long sequence, long now) {
+    congestion.acknowledgedLate(peer, sequence, now);
   }
 
   /** Sets an estimate from another node's report, unless the peer was measured. */
@@ -72,6 +84,11 @@ public final class RoundTrips {
     }
     Estimate other = estimates.get(held);
     return other == null || its.smoothed < other.smoothed;
+  }
+
+  /** Returns the {@link #timeout} of a hop, or up to 10 s if the peer has lately taken longer. */
+  public long hopTimeout(Id peer) {
+    return Math.max(timeout(peer), congestion.timeout(peer));
   }
 
   /** Returns the acknowledgement timeout in nanoseconds: from 30 ms plus the ack delay, to 1 s. */
