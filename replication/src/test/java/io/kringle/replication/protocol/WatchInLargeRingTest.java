@@ -6,6 +6,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.internal.hints.ChangeHistory;
+import io.kringle.replication.internal.leading.WatchHub;
 import io.kringle.replication.messages.HintMessage;
 import io.kringle.replication.messages.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,9 @@ final class WatchInLargeRingTest {
   }
 
   private Message body(Message message) {
+    if (message instanceof FakeRouting.Reply reply) {
+      return codec.decode(reply.body().array());
+    }
     return message instanceof FakeRouting.Request request
         ? codec.decode(request.body().array())
         : message;
@@ -155,6 +160,36 @@ final class WatchInLargeRingTest {
     cluster.run(RESTING);
 
     assertThat(observer.version("brief/1")).isEqualTo(2);
+  }
+
+  @Test
+  void withoutTheTreeAWatchPollsFewArcsAtATimeAndStillGetsEveryChange() {
+    WatchObserver observer = open(WatchTarget.prefix("paced/"));
+    cluster.run(RESTING);
+    lose(HintMessage.class::isInstance);
+    cluster.run(Duration.ofMinutes(1));
+
+    sent.clear();
+    cluster.run(WatchHub.HOLD);
+    assertThat(polledIds()).hasSizeBetween(1, 10);
+
+    IntStream.range(0, NODES).forEach(i -> node().put("paced/" + i, "v"));
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(observer.last).hasSize(NODES);
+  }
+
+  @Test
+  void aPushedHintDoesNotWaitForTheTurnOfItsArc() {
+    WatchObserver observer = open(WatchTarget.prefix("pushed/"));
+    cluster.run(RESTING);
+    lose(HintMessage.ArcReport.class::isInstance);
+    cluster.run(Duration.ofMinutes(1));
+
+    for (int i = 1; i <= 5; i++) {
+      node().put("pushed/" + i, "v");
+      cluster.run(Duration.ofMillis(500));
+      assertThat(observer.last).hasSize(i);
+    }
   }
 
   @Test

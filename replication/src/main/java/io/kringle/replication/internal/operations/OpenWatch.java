@@ -33,7 +33,8 @@ import java.util.function.Predicate;
  * changes. The log indexes are kept here, so any leader can answer the next poll.
  *
  * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
- * long as the {@link HintTree} reports on it, and is otherwise polled all the time.
+ * long as the {@link HintTree} reports on it, and is otherwise polled all the time; in a large
+ * ring, in turn with the other such ranges ({@link PollQueue}).
  *
  * <p>Invariants: each range rests, has one poll in flight, waits for its next, is parked, or waits
  * for memory; at most {@value #MAX_BATCHES} replies wait for the listener.
@@ -60,6 +61,7 @@ final class OpenWatch implements Watch {
   private final Consumer<OpenWatch> whenAdmitted;
   private final Consumer<OpenWatch> whenClosed;
   private final WatchRanges ranges;
+  private final PollQueue queue = new PollQueue(this::poll);
 
   /** The replies that wait for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
@@ -79,6 +81,7 @@ final class OpenWatch implements Watch {
   /** Waits for the result of a client's first poll. */
   private Optional<Consumer<Result<Watch>>> admission = Optional.empty();
 
+  private boolean awaitsReport;
   private boolean isAdmitted;
   private boolean isSurveying;
   private boolean isCurrent;
@@ -123,7 +126,7 @@ final class OpenWatch implements Watch {
   void begin(HintTree tree) {
     long now = node.world.now();
     long clock = node.world.clock();
-    boolean awaitsReport = what.isPrefix() && tree.isTrusted();
+    awaitsReport = what.isPrefix() && tree.isTrusted();
     if (awaitsReport) {
       ranges.all().forEach(range -> range.reported(clock));
     }
@@ -239,24 +242,38 @@ final class OpenWatch implements Watch {
       proven.removeAll(hinted);
       ranges.coalesce(proven);
     }
-    wake(WatchRange::isHinted);
+    hinted.stream().filter(WatchRange::isHinted).forEach(this::wake);
+    wakeInTurn(WatchRange::isHinted);
   }
 
   void pollUnreported() {
     long since = node.world.clock() - MAX_UNREPORTED.toNanos();
-    wake(range -> !range.isReportedSince(since));
+    wakeInTurn(range -> !range.isReportedSince(since));
   }
 
   void pollAll() {
-    wake(range -> true);
+    List.copyOf(ranges.all()).forEach(this::wake);
   }
 
-  private void wake(Predicate<WatchRange> isDue) {
-    ranges.all().stream().filter(isDue).toList().forEach(this::wake);
+  private void wakeInTurn(Predicate<WatchRange> isDue) {
+    ranges.all().stream()
+        .filter(range -> !range.isPolling && isDue.test(range))
+        .toList()
+        .forEach(this::pollInTurn);
+  }
+
+  /** Without a tree, or in a small ring, polls of all arcs are the normal way to stay current. */
+  private void pollInTurn(WatchRange range) {
+    if (awaitsReport && isRingLarge()) {
+      range.isPolling = true;
+      queue.add(range);
+    } else {
+      poll(range);
+    }
   }
 
   private void wake(WatchRange range) {
-    if (!range.isPolling) {
+    if (queue.remove(range) || !range.isPolling) {
       poll(range);
     }
   }
@@ -304,6 +321,7 @@ final class OpenWatch implements Watch {
     }
     admit();
     reservedBytes -= reserved;
+    queue.ended(range);
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
             && ok.value() instanceof WatchMessage.WatchReply reply)
         || node.world.clock() - sent.validUntil() > 0) {
@@ -330,13 +348,13 @@ final class OpenWatch implements Watch {
       // The leader holds as many polls as it can.
       pollLater(range);
     } else {
-      poll(range);
+      pollInTurn(range);
     }
   }
 
   private void pollLater(WatchRange range) {
     long rest = RETRY_DELAY.toMillis() + node.world.random().nextLong(RETRY_DELAY.toMillis());
-    node.world.after(Duration.ofMillis(rest), () -> poll(range));
+    node.world.after(Duration.ofMillis(rest), () -> pollInTurn(range));
   }
 
   private void pollWhenReserved(WatchRange range, long bytes) {
@@ -363,7 +381,11 @@ final class OpenWatch implements Watch {
         .ifPresent(
             rest -> {
               ranges.track(rest);
-              poll(rest);
+              if (rest.isConfirmed()) {
+                pollInTurn(rest);
+              } else {
+                poll(rest);
+              }
             });
     ranges.track(range);
     pollUnconfirmed();
