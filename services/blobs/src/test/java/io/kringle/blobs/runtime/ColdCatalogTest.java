@@ -19,10 +19,10 @@ class ColdCatalogTest extends BlobRing {
   void aListingAtTheStartOfATermLoadsItsShardsFirst() {
     start(1, 1);
     IntStream.range(0, 20).forEach(i -> put(0, "blob " + i));
-    SimulatedMisses.restartCold(ring);
+    restartUntilATermBegins();
     long readsAtStart = SimulatedMisses.blockingReads(ring);
 
-    get(at(0).list("", 100));
+    assertThat(get(at(0).list("", 100)).blobs()).hasSize(20);
     run(15);
 
     assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
@@ -48,9 +48,7 @@ class ColdCatalogTest extends BlobRing {
   void aHealthReportDoesNotWaitForShardsOnDisk() {
     start(1, 1);
     IntStream.range(0, 20).forEach(i -> put(0, "blob " + i));
-    SimulatedMisses.restartCold(ring);
-    ServiceHost host = SimulatedMisses.services(ring, 0);
-    ring.await(() -> host.collections().term(Shards.collection(0)).isPresent(), LIMIT);
+    restartUntilATermBegins();
     long readsAtStart = SimulatedMisses.blockingReads(ring);
 
     List<String> risks = risks();
@@ -82,5 +80,11 @@ class ColdCatalogTest extends BlobRing {
 
     assertThat(get(info)).isNotNull();
     assertThat(SimulatedMisses.blockingReads(ring)).isEqualTo(readsAtStart);
+  }
+
+  private void restartUntilATermBegins() {
+    SimulatedMisses.restartCold(ring);
+    ServiceHost host = SimulatedMisses.services(ring, 0);
+    ring.await(() -> host.collections().term(Shards.collection(0)).isPresent(), LIMIT);
   }
 }
