@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code kringle init} writes, and what a ring makes of it. */
+/** The files that {@code kringle init} writes, and rings that start from them. */
 @Isolated("it looks at what commands print")
 class InitCommandTest {
   @TempDir Path directory;

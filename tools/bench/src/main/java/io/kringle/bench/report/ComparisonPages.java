@@ -22,7 +22,7 @@ public final class ComparisonPages {
   /** Two systems count as level within this factor, because runs differ by about as much. */
   private static final double LEVEL = 1.2;
 
-  /** How Kringle compares with another system in one figure. */
+  /** The result of comparing Kringle with another system in one figure. */
   private enum Outcome {
     BETTER,
     LEVEL,
