@@ -52,7 +52,10 @@ public record DurableEntity<S, C, R>(
   public interface Handler<S, C, R> {
     /**
      * Returns the effect of a command. If it throws, nothing changes, and the caller fails with
-     * {@code REFUSED}; a timer or a message of another entity is retried instead.
+     * {@code REFUSED}, or with the same {@link ServiceException}; a timer or a message of another
+     * entity is retried instead. After {@link EntityType#MAX_HANDLER_TIME}, the thread is
+     * interrupted, the command fails likewise, and the entity goes on without waiting for the
+     * return.
      *
      * @param state a private copy
      * @param effect the empty effect, from which to derive the result

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param key the key of the entity
  * @param newState the state to store; empty to keep or delete it
- * @param isDeleted whether the state is deleted
+ * @param isDeleted whether the state and the running timers are deleted
  * @param response the reply to the caller
  * @param messages to other entities, in order
  * @param timers changes of timers, in order
@@ -76,7 +76,10 @@ public record EntityEffect<S, C, R>(
     return new EntityEffect<>(key, Optional.of(state), false, response, messages, timers);
   }
 
-  /** Deletes the state, so that the next command gets the initial one. Timers keep running. */
+  /**
+   * Deletes the state, so that the next command gets the initial one, and cancels all timers except
+   * those that this effect starts. Messages that were sent are still delivered.
+   */
   public EntityEffect<S, C, R> delete() {
     return new EntityEffect<>(key, Optional.empty(), true, response, messages, timers);
   }
@@ -100,8 +103,9 @@ public record EntityEffect<S, C, R>(
   }
 
   /**
-   * Sends a command to this entity after a delay, and replaces any timer of that name. A timer is
-   * never early, and no later command overtakes one that is due, unless its handler fails.
+   * Sends a command to this entity after a delay, and replaces any timer of that name. The delay
+   * counts from the return of the handler. A timer is never early, and no later command overtakes
+   * one that is due, unless its handler fails.
    *
    * @param name 1 to {@link EntityType#MAX_NAME_BYTES} bytes of UTF-8
    * @param delay at most {@link #MAX_DELAY}; a negative one counts as zero

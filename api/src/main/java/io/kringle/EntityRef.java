@@ -11,7 +11,9 @@ import java.time.Duration;
  *
  * <ul>
  *   <li>{@code NO_SERVICE} if the member that owns the key has not registered the type;
- *   <li>{@code REFUSED} if the entity threw an exception, or its state cannot be deserialized;
+ *   <li>a {@link ServiceException} with the same code and body if the entity threw one;
+ *   <li>{@code REFUSED} if the entity threw another exception or exceeded {@link
+ *       EntityType#MAX_HANDLER_TIME}, or its state cannot be deserialized;
  *   <li>{@code INVALID} or {@code TOO_LARGE} if the command does not fit the type or the limits;
  *   <li>{@code OVERLOADED} or {@code UNAVAILABLE} if the command was not handled and never will be;
  *   <li>{@code TIMEOUT} or {@code OUTCOME_UNKNOWN} if it may have been handled, or may still be.

@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -21,6 +22,9 @@ public record EntityType<C, R>(String name, Class<C> commands, Class<R> replies)
 
   /** The maximum size of a serialized command, reply or state. */
   public static final int MAX_VALUE_BYTES = 256 * 1024;
+
+  /** The time after which the handling of one command is interrupted, and the command fails. */
+  public static final Duration MAX_HANDLER_TIME = Duration.ofSeconds(30);
 
   /** The prefix of the store's keys that hold the states of durable entities. */
   public static final String STORE_PREFIX = "entity.";

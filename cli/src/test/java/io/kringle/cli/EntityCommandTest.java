@@ -6,6 +6,7 @@ import io.kringle.DurableEntity;
 import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
+import io.kringle.ServiceException;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +43,9 @@ class EntityCommandTest {
   /** Zero sends a message that cannot be delivered. */
   private static EntityEffect<Long, Long, Long> add(
       Long sum, Long amount, EntityEffect<Long, Long, Long> effect) {
+    if (amount > 100) {
+      throw new ServiceException("too-much", 100);
+    }
     return amount == 0
         ? effect.send(ABSENT, "k", sum)
         : effect.persist(sum + amount).reply(sum + amount);
@@ -58,6 +62,7 @@ class EntityCommandTest {
       assertThat(run(node, Exit.DONE, "entity ask sum a 3 --idempotency-key x")).isEqualTo("5");
       assertThat(run(node, Exit.DONE, "entity ask sum a 3 --idempotency-key x --json"))
           .contains("\"type\":\"sum\"", "\"value\":5");
+      assertThat(run(node, Exit.SERVICE_ERROR, "entity ask sum a 101")).isEqualTo("100");
       run(node, Exit.USAGE, "entity ask sum a many");
       assertThat(run(node, Exit.DONE, "entity list")).containsPattern("\nsum +1 +1 +1 +0 +0");
       assertThat(run(node, Exit.DONE, "entity list --json"))

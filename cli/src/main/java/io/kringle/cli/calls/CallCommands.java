@@ -1,13 +1,11 @@
 package io.kringle.cli.calls;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.calls.http.CallPaths;
-import io.kringle.calls.http.ServiceErrorJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeResponse;
-import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Payloads;
 import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.WorkerOptions;
@@ -16,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,15 +67,8 @@ public final class CallCommands {
             .idempotencyKey(idempotencyKey)
             .body(Payloads.read(body))
             .exchange();
-    if (response.status() == 422) {
-      ServiceErrorJson error = response.as(ServiceErrorJson.class);
-      node.printValue(
-          error.content().bytes().orElse(new byte[0]),
-          json -> json.put("service", service).put("key", key).put("code", error.code()));
-      throw new CommandFailure(Exit.SERVICE_ERROR, response.problem());
-    }
-    response.requireSuccess();
-    node.printValue(response.body(), json -> json.put("service", service).put("key", key));
+    Consumer<ObjectNode> fields = json -> json.put("service", service).put("key", key);
+    node.printValue(node.requireHandled(response, fields).body(), fields);
   }
 
   @Command(

@@ -3,9 +3,11 @@ package io.kringle.cli.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.Terminal;
 import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.ServiceErrorJson;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,5 +111,19 @@ public final class ClientOptions {
     } else {
       Terminal.printRaw(value);
     }
+  }
+
+  /** Returns the successful response of a handler. Prints an expected error, and fails with it. */
+  public NodeResponse requireHandled(NodeResponse response, Consumer<ObjectNode> fields) {
+    if (response.status() == 422) {
+      ServiceErrorJson error = response.as(ServiceErrorJson.class);
+      if (error.code() != null) {
+        printValue(
+            error.content().bytes().orElse(new byte[0]),
+            fields.andThen(json -> json.put("code", error.code())));
+        throw new CommandFailure(Exit.SERVICE_ERROR, response.problem());
+      }
+    }
+    return response.requireSuccess();
   }
 }

@@ -1,8 +1,10 @@
 package io.kringle.cli.entities;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.EntityType;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.TextTable;
 import io.kringle.entities.http.EntityJson;
@@ -47,27 +49,34 @@ public final class EntityCommand {
                 + " minutes.")
     Optional<String> idempotencyKey = Optional.empty();
 
-    NodeRequest request(ClientOptions node) {
-      return node.client()
-          .post(EntityPaths.ENTITY, type, key)
-          .serverTimeout(timeout)
-          .idempotencyKey(idempotencyKey)
-          .body(Payloads.read(body, "command", EntityType.MAX_VALUE_BYTES));
+    void describe(ObjectNode json) {
+      json.put("type", type).put("key", key);
+    }
+
+    NodeResponse send(ClientOptions node, boolean isTell) {
+      NodeRequest request =
+          node.client()
+              .post(EntityPaths.ENTITY, type, key)
+              .flag("tell", isTell)
+              .serverTimeout(timeout)
+              .idempotencyKey(idempotencyKey)
+              .body(Payloads.read(body, "command", EntityType.MAX_VALUE_BYTES));
+      return node.requireHandled(request.exchange(), this::describe);
     }
   }
 
   @Command(
       description =
-          "Send a command to an entity, and print its reply; exit 3 if the type is not registered.")
+          "Send a command to an entity, and print its reply; exit 3 if the type is not registered,"
+              + " and 6 after an expected error.")
   void ask(@Mixin ClientOptions node, @Mixin Call call) {
-    node.printValue(
-        call.request(node).send().body(), json -> json.put("type", call.type).put("key", call.key));
+    node.printValue(call.send(node, false).body(), call::describe);
   }
 
   @Command(
       description = "Send a command that needs no reply, and wait until the entity has handled it.")
   void tell(@Mixin ClientOptions node, @Mixin Call call) {
-    call.request(node).flag("tell", true).send();
+    call.send(node, true);
     node.print(Map.of("handled", true), "handled");
   }
 

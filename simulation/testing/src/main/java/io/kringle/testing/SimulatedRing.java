@@ -3,6 +3,7 @@ package io.kringle.testing;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
 import io.kringle.common.access.Grant;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
@@ -392,6 +393,9 @@ public final class SimulatedRing<S> implements AutoCloseable {
     try {
       return future.join();
     } catch (CompletionException failed) {
+      if (failed.getCause() instanceof ServiceException expected) {
+        throw expected.withCurrentStack();
+      }
       throw failed.getCause() instanceof KringleException known
           ? new KringleException(known.kind(), known.getMessage() + ": " + this, known)
           : new CompletionException(failed.getMessage() + ": " + this, failed.getCause());

@@ -1,6 +1,11 @@
 package io.kringle.http.route;
 
+import io.kringle.KringleException;
+import io.kringle.ServiceException;
 import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.ProblemJson;
+import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.server.Response;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,5 +61,22 @@ public final class Responses {
 
   public static Response failure(Throwable thrown) {
     return ProblemException.of(thrown).response();
+  }
+
+  /**
+   * Like {@link #failure}, for a call of the application's handler. An expected error keeps its
+   * code and body. An overloaded handler is 429 and not 503, because this node may be idle.
+   */
+  public static Response callFailure(Throwable thrown) {
+    if (ProblemException.unwrap(thrown) instanceof ServiceException error) {
+      ProblemJson problem = ProblemException.of(error).json();
+      ServiceErrorJson json =
+          new ServiceErrorJson(problem, error.code(), JsonBytes.of(error.body(byte[].class)));
+      return Response.of(problem.status(), ContentType.PROBLEM, HttpJson.write(json));
+    }
+    return ProblemException.unwrap(thrown) instanceof KringleException failure
+            && failure.kind() == KringleException.Kind.OVERLOADED
+        ? new ProblemException(429, failure).response()
+        : failure(thrown);
   }
 }

@@ -11,16 +11,10 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.CallOptions;
-import io.kringle.KringleException;
 import io.kringle.KringleServices;
-import io.kringle.ServiceException;
-import io.kringle.http.model.HttpJson;
-import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.ProblemJson;
+import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
-import io.kringle.http.route.ContentType;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
@@ -80,20 +74,6 @@ public final class CallRoutes implements RouteProvider {
         .read(
             body -> services.service(service, byte[].class, byte[].class).call(key, body, options))
         .thenApply(Responses::bytes)
-        .exceptionally(CallRoutes::failed);
-  }
-
-  /** An overloaded service is 429 and not 503, because this node may be idle. */
-  private static Response failed(Throwable thrown) {
-    if (ProblemException.unwrap(thrown) instanceof ServiceException error) {
-      ProblemJson problem = ProblemException.of(error).json();
-      ServiceErrorJson json =
-          new ServiceErrorJson(problem, error.code(), JsonBytes.of(error.body(byte[].class)));
-      return Response.of(problem.status(), ContentType.PROBLEM, HttpJson.write(json));
-    }
-    return ProblemException.unwrap(thrown) instanceof KringleException failure
-            && failure.kind() == KringleException.Kind.OVERLOADED
-        ? new ProblemException(429, failure).response()
-        : Responses.failure(thrown);
+        .exceptionally(Responses::callFailure);
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.ring.Id;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -51,22 +52,14 @@ final class HandlerResults {
 
   /** An error whose body cannot be sent is a bug of the handler. */
   private Result<ServiceResponse> expected(HandledCall call, ServiceException error) {
-    byte[] body;
+    Bytes body;
     try {
-      body = types.write(error.rawBody());
-    } catch (IllegalArgumentException unserializable) {
-      return logged(call, unserializable);
-    }
-    if (body.length > ServiceException.MAX_BODY_BYTES) {
-      String reason =
-          "the body of the error has "
-              + body.length
-              + " bytes; the maximum is "
-              + ServiceException.MAX_BODY_BYTES;
-      return logged(call, new IllegalArgumentException(reason, error));
+      body = ServiceErrors.body(error, types);
+    } catch (IllegalArgumentException unsendable) {
+      return logged(call, unsendable);
     }
     errors.increment();
-    return Result.ok(new ServiceResponse(Bytes.of(body), error.code()));
+    return Result.ok(new ServiceResponse(body, error.code()));
   }
 
   private Result<ServiceResponse> logged(HandledCall call, Throwable thrown) {

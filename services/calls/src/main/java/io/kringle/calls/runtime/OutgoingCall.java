@@ -10,6 +10,7 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -164,16 +165,7 @@ final class OutgoingCall<A> {
     if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
       return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
     }
-    details.setException(() -> ServiceException.received(code, body.array(), this::readErrorBody));
+    details.setException(() -> ServiceErrors.received(code, body, services.types()));
     return Result.failed(Failure.Kind.SERVICE_ERROR, code);
-  }
-
-  private Object readErrorBody(byte[] body, Class<?> type) {
-    try {
-      return services.types().of(type).read(body);
-    } catch (MalformedEntityException mismatch) {
-      throw new KringleException(
-          KringleException.Kind.INVALID, "invalid error body: " + mismatch.getMessage(), mismatch);
-    }
   }
 }

@@ -13,9 +13,8 @@ import io.kringle.CallOptions;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.EntityTypeStatus;
-import io.kringle.KringleException;
+import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.Body;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
@@ -45,10 +44,11 @@ public final class EntityRoutes implements RouteProvider {
             .to(EntityRoutes::list),
         post("callEntity", EntityPaths.ENTITY, PUBLISH, "sends a command to an [entity](#entities)")
             .parameters(flag("tell"), duration("timeout"))
-            .statuses(200, 204, 404, 413, 415, 429, 502)
+            .statuses(200, 204, 404, 413, 415, 422, 429, 502)
             .headers(text("Idempotency-Key"))
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
+            .returns(Body.problem(ServiceErrorJson.class), 422)
             .to(EntityRoutes::call));
   }
 
@@ -78,19 +78,11 @@ public final class EntityRoutes implements RouteProvider {
                 isTell
                     ? Responses.noContent(entity.tell(command, options))
                     : entity.ask(command, options).thenApply(Responses::bytes))
-        .exceptionally(EntityRoutes::failed);
+        .exceptionally(Responses::callFailure);
   }
 
   private static CallOptions options(Request request) {
     CallOptions timeout = CallOptions.timeout(request.timeout());
     return request.header("Idempotency-Key").map(timeout::idempotencyKey).orElse(timeout);
-  }
-
-  /** An overloaded entity is 429 and not 503, because this node may be idle. */
-  private static Response failed(Throwable thrown) {
-    return ProblemException.unwrap(thrown) instanceof KringleException failure
-            && failure.kind() == KringleException.Kind.OVERLOADED
-        ? new ProblemException(429, failure).response()
-        : Responses.failure(thrown);
   }
 }

@@ -82,13 +82,22 @@ public sealed interface EntityMessage extends Message {
     int bytes();
   }
 
-  /** The entity has handled the command. */
-  record Handled(Optional<Bytes> reply) implements Outcome {
-    public static final Handled NO_REPLY = new Handled(Optional.empty());
+  /**
+   * The entity has handled the command.
+   *
+   * @param errorCode empty unless the handler has reported an expected error, whose body is the
+   *     reply
+   */
+  record Handled(Optional<Bytes> reply, String errorCode) implements Outcome {
+    public static final Handled NO_REPLY = new Handled(Optional.empty(), "");
+
+    public boolean isError() {
+      return !errorCode.isEmpty();
+    }
 
     @Override
     public int bytes() {
-      return 16 + reply.map(Bytes::size).orElse(0);
+      return 16 + 3 * errorCode.length() + reply.map(Bytes::size).orElse(0);
     }
   }
 
@@ -96,6 +105,10 @@ public sealed interface EntityMessage extends Message {
   record Failed(Failure.Kind kind, String reason) implements Outcome {
     public Failed {
       reason = cut(reason);
+    }
+
+    public static Failed of(Failure failure) {
+      return new Failed(failure.kind(), failure.message());
     }
 
     @Override

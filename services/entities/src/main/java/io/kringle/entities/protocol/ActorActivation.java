@@ -2,6 +2,7 @@ package io.kringle.entities.protocol;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
+import io.kringle.common.Scheduler;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Invoke;
@@ -29,11 +30,15 @@ final class ActorActivation extends Activation {
   private final Consumer<Runnable> inStep;
   private final HostedType.Actor actor;
 
+  /** Runs while a caller or the table waits for the actor. */
+  private final TimeLimit limit;
+
   /** The sequence number of each sender's last command. */
   private final BoundedMap<Long, Long> last = BoundedMap.lru(MAX_SESSIONS);
 
   private final Set<Pending> pending = new LinkedHashSet<>(2);
   private boolean hasHandledAny;
+  private boolean hasStopped;
 
   private static final class Pending {
     final Consumer<Message> respond;
@@ -49,10 +54,13 @@ final class ActorActivation extends Activation {
       EntityId entity,
       Id position,
       HostedType.Actors type,
+      Scheduler scheduler,
       Consumer<Runnable> inStep) {
     super(table, entity, position);
     this.inStep = inStep;
-    actor = type.spawn(entity.key(), failure -> inStep.accept(() -> stopped(failure)));
+    CallWatch watch = type.watch();
+    limit = new TimeLimit(scheduler, watch, command -> stopped(Optional.of(TimeLimit.EXCEEDED)));
+    actor = type.spawn(entity.key(), watch, failure -> inStep.accept(() -> stopped(failure)));
   }
 
   @Override
@@ -70,6 +78,7 @@ final class ActorActivation extends Activation {
       last.put(request.session(), request.sequence());
       Pending call = new Pending(respond);
       pending.add(call);
+      limit.start();
       call.isTaken =
           actor.deliver(
               request.command(),
@@ -83,14 +92,25 @@ final class ActorActivation extends Activation {
     if (pending.remove(call)) {
       call.respond.accept(outcome);
     }
+    if (pending.isEmpty() && !isStopping) {
+      limit.stop();
+    }
   }
 
   @Override
   void stop() {
+    limit.start();
     actor.stop();
   }
 
+  /** Runs twice for an actor that has exceeded its time limit, and returns later. */
   private void stopped(Optional<Failure> failure) {
+    if (hasStopped) {
+      return;
+    }
+    hasStopped = true;
+    limit.stop();
+    String cause = failure.map(known -> ": " + known.message()).orElse("");
     boolean hasStarted =
         hasHandledAny || pending.stream().anyMatch(call -> call.isTaken.getAsBoolean());
     // Another activation would most likely fail in the same way.
@@ -104,7 +124,9 @@ final class ActorActivation extends Activation {
                     + failure.map(Failure::message).orElse("its actor stopped at once"));
     for (Pending call : pending) {
       call.respond.accept(
-          call.isTaken.getAsBoolean() ? unknown("stopped before it had replied") : returned);
+          call.isTaken.getAsBoolean()
+              ? unknown("stopped before it had replied" + cause)
+              : returned);
     }
     pending.clear();
     table.remove(this);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -30,7 +31,7 @@ final class Draft {
   static final int MAX_CALLER_BYTES = 512 * 1024;
 
   final ReceiptTable receipts;
-  private final long now;
+  private final LongSupplier clock;
   private final UnknownFields unknown;
   private final List<Outgoing> outbox;
   private final Map<EntityId, Cursor> cursors = new LinkedHashMap<>();
@@ -44,18 +45,21 @@ final class Draft {
   private boolean needsWrite;
 
   /** Creates a draft whose messages get ids from {@code firstId} on. */
-  Draft(Snapshot snapshot, long now, long firstId) {
+  Draft(Snapshot snapshot, LongSupplier clock, long firstId) {
     EntityMetadata metadata = snapshot.metadata();
-    this.now = now;
+    this.clock = clock;
     nextId = firstId;
     state = snapshot.state();
     unknown = metadata.unknown();
-    receipts = new ReceiptTable(metadata, now);
+    receipts = new ReceiptTable(metadata, clock.getAsLong());
     outbox = new ArrayList<>(metadata.outbox());
     bytes = unknown.bytes();
     outbox.forEach(message -> bytes += message.bytes());
     metadata.cursors().forEach(cursor -> setCursor(cursor.sender(), cursor.last()));
-    metadata.timers().forEach(this::put);
+    // A deletion through the store keeps the attachment, whose timers would recreate the state.
+    if (state.isPresent() || !metadata.hasState()) {
+      metadata.timers().forEach(this::put);
+    }
     needsWrite = false;
   }
 
@@ -77,6 +81,7 @@ final class Draft {
 
   boolean hasEffect(Transition transition) {
     return !transition.state().equals(state)
+        || (transition.isDeleted() && !timers.isEmpty())
         || !transition.messages().isEmpty()
         || !transition.timers().isEmpty();
   }
@@ -85,7 +90,7 @@ final class Draft {
   long growth(Transition transition) {
     long growth = 0;
     for (HostedType.Send send : transition.messages()) {
-      growth += new Outgoing(0, now, send.to(), send.command()).bytes();
+      growth += new Outgoing(0, 0, send.to(), send.command()).bytes();
     }
     Set<String> replaced = new HashSet<>();
     for (HostedType.TimerChange change : transition.timers()) {
@@ -101,14 +106,18 @@ final class Draft {
         .command()
         .map(
             command ->
-                new EntityMetadata.Timer(change.name(), now + change.delayMillis(), command));
+                new EntityMetadata.Timer(
+                    change.name(), clock.getAsLong() + change.delayMillis(), command));
   }
 
   void apply(Transition transition) {
     needsWrite |= hasEffect(transition);
     state = transition.state();
+    if (transition.isDeleted()) {
+      removeTimers();
+    }
     for (HostedType.Send send : transition.messages()) {
-      Outgoing message = new Outgoing(nextId++, now, send.to(), send.command());
+      Outgoing message = new Outgoing(nextId++, clock.getAsLong(), send.to(), send.command());
       outbox.add(message);
       bytes += message.bytes();
     }
@@ -120,6 +129,7 @@ final class Draft {
 
   /** Returns the timers that are due, earliest first. */
   List<EntityMetadata.Timer> dueTimers() {
+    long now = clock.getAsLong();
     return timers.isEmpty()
         ? List.of()
         : timers.values().stream()
@@ -137,6 +147,10 @@ final class Draft {
     timers.put(timer.name(), timer);
     bytes += timer.bytes();
     needsWrite = true;
+  }
+
+  void removeTimers() {
+    List.copyOf(timers.keySet()).forEach(this::removeTimer);
   }
 
   void removeTimer(String name) {
@@ -174,7 +188,8 @@ final class Draft {
     return new Snapshot(
         state,
         new EntityMetadata(
-            now,
+            clock.getAsLong(),
+            state.isPresent(),
             receipts.sessions(),
             receipts.keyedReplies(),
             outbox,

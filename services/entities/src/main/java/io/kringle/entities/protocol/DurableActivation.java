@@ -1,5 +1,6 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,7 +163,7 @@ final class DurableActivation extends Activation {
     requests.forEach(each -> calls.add(new Turn.Call(each.invoke, each.deadline + clockOffset)));
     requestsInTurn = requests.size();
     wakesInTurn = wakes.size();
-    run(snapshot, new Turn.Input(acknowledgements, wakesInTurn > 0, mail, calls));
+    run(snapshot, new Turn.Input(acknowledgements, wakesInTurn > 0, mail, calls), List.of());
   }
 
   private void load() {
@@ -182,17 +185,41 @@ final class DurableActivation extends Activation {
     notifyReceivers();
   }
 
-  private void run(Snapshot before, Turn.Input input) {
+  /** Runs a turn, in which the {@code overdue} commands fail without reaching the handler. */
+  private void run(Snapshot before, Turn.Input input, List<Bytes> overdue) {
     phase = Phase.RUNNING;
     turnBegan = millis();
-    long now = turnBegan + clockOffset;
+    long offset = clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
+    CallWatch watch = type.watch();
+    LongSupplier clock = () -> Math.floorDiv(watch.nanos(), 1_000_000) + offset;
+    TimeLimit limit =
+        new TimeLimit(
+            host.world(),
+            watch,
+            command -> {
+              // The interrupted thread may never return, so another one repeats the turn.
+              if (phase != Phase.ENDED) {
+                run(before, input, Stream.concat(overdue.stream(), Stream.of(command)).toList());
+              }
+            });
+    Consumer<Runnable> finish =
+        next ->
+            host.inStep()
+                .accept(
+                    () -> {
+                      if (limit.stop()) {
+                        next.run();
+                      }
+                    });
     Runnable turn =
         () -> {
-          Turn.Output output = new Turn(entity, type, before, now, firstId).run(input);
-          host.inStep().accept(() -> commit(input, output));
+          WatchedHandler handler = new WatchedHandler(type, entity.key(), watch, overdue);
+          Turn.Output output = new Turn(entity, handler, before, clock, firstId).run(input);
+          finish.accept(() -> commit(input, output));
         };
-    type.execute(() -> Handlers.call(turn, thrown -> host.inStep().accept(() -> abort(thrown))));
+    limit.start();
+    type.execute(() -> Handlers.call(turn, thrown -> finish.accept(() -> abort(thrown))));
   }
 
   /** The turn itself has failed, for example for lack of memory. */

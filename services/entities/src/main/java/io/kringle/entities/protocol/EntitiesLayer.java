@@ -1,10 +1,10 @@
 package io.kringle.entities.protocol;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.Locate;
 import io.kringle.entities.messages.EntityMessage.Notify;
@@ -88,10 +88,10 @@ public final class EntitiesLayer implements Layer {
   /**
    * Sends a command, after this node's earlier commands to the entity.
    *
-   * @param done runs exactly once, with the reply if there is one
+   * @param done runs exactly once
    */
   public void send(
-      EntityId entity, Command command, Duration timeout, Consumer<Result<Optional<Bytes>>> done) {
+      EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     client.send(entity, command, timeout, done);
   }
 

@@ -1,9 +1,9 @@
 package io.kringle.entities.protocol;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sends this node's commands to entities, with one {@link SendQueue} for each that has any. */
@@ -33,8 +32,7 @@ final class EntityClient {
     owners = new OwnerCache(ring);
   }
 
-  void send(
-      EntityId entity, Command command, Duration timeout, Consumer<Result<Optional<Bytes>>> done) {
+  void send(EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     if (lastSequence == 0) {
       session = world.random().nextLong();
     }

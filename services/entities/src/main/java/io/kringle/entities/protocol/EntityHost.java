@@ -123,7 +123,8 @@ final class EntityHost {
   private Activation start(EntityId entity, Id position, HostedType type) {
     Activation activation =
         type instanceof HostedType.Actors actors
-            ? new ActorActivation(table, entity, position, actors, context.inStep())
+            ? new ActorActivation(
+                table, entity, position, actors, context.world(), context.inStep())
             : new DurableActivation(context, entity, position, (HostedType.Durable) type);
     table.add(activation);
     registry.activated(entity.type());

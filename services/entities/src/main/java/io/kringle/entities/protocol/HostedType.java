@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.function.Consumer;
 
 /** The application's code for one type of entity, on serialized values. */
 public sealed interface HostedType {
+  /** Returns a new watch, for one turn or one actor. */
+  CallWatch watch();
+
   /** A type whose entities have durable state. */
   non-sealed interface Durable extends HostedType {
     /** Runs a task on a thread that may call {@link #handle}. */
@@ -31,10 +35,13 @@ public sealed interface HostedType {
    * The effect of a command. No value exceeds {@link EntityType#MAX_VALUE_BYTES}.
    *
    * @param state the state afterwards; empty if none is stored
+   * @param isDeleted whether the running timers are cancelled
+   * @param response the reply, or an expected error, which comes without an effect
    */
   record Transition(
       Optional<Bytes> state,
-      Optional<Bytes> reply,
+      boolean isDeleted,
+      Handled response,
       List<Send> messages,
       List<TimerChange> timers) {}
 
@@ -52,7 +59,7 @@ public sealed interface HostedType {
      * @param stopped runs once, on any thread, after the actor's last message. It receives the
      *     reason if the actor could not start
      */
-    Actor spawn(String key, Consumer<Optional<Failure>> stopped);
+    Actor spawn(String key, CallWatch watch, Consumer<Optional<Failure>> stopped);
   }
 
   /** A running actor. No method blocks. */

@@ -1,7 +1,6 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.DurationText;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -69,7 +68,7 @@ final class SendQueue {
     final Command command;
     final Duration timeout;
     final long deadline;
-    final Consumer<Result<Optional<Bytes>>> done;
+    final Consumer<Result<Handled>> done;
 
     /** The destination of the current attempt; null while the call waits, and after its end. */
     @Nullable Peer destination;
@@ -84,7 +83,7 @@ final class SendQueue {
         Command command,
         Duration timeout,
         long now,
-        Consumer<Result<Optional<Bytes>>> done) {
+        Consumer<Result<Handled>> done) {
       this.sequence = sequence;
       this.command = command;
       this.timeout = timeout;
@@ -100,8 +99,7 @@ final class SendQueue {
     this.session = session;
   }
 
-  void add(
-      long sequence, Command command, Duration timeout, Consumer<Result<Optional<Bytes>>> done) {
+  void add(long sequence, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     if (calls.size() >= Activation.MAX_MESSAGES) {
       done.accept(
           Result.failed(
@@ -162,7 +160,7 @@ final class SendQueue {
     Message response = ((Result.Ok<Message>) result).value();
     if (response instanceof Handled handled) {
       pause = MIN_PAUSE;
-      end(call, Result.ok(handled.reply()));
+      end(call, Result.ok(handled));
     } else if (response instanceof Failed failed) {
       end(call, Result.failed(failed.kind(), failed.reason()));
     } else if (response.equals(Rejected.OUT_OF_ORDER) && call.sequence <= lastBehindOverload) {
@@ -215,7 +213,7 @@ final class SendQueue {
     return left(call).toNanos() > pause.toNanos() + needed;
   }
 
-  private Result<Optional<Bytes>> unavailable(String reason) {
+  private Result<Handled> unavailable(String reason) {
     return Result.failed(Failure.Kind.UNAVAILABLE, entity + " is unavailable: " + reason);
   }
 
@@ -248,7 +246,7 @@ final class SendQueue {
     end(call, call.isInDoubt ? timedOut(call, ": " + obstacle) : unavailable(obstacle));
   }
 
-  private Result<Optional<Bytes>> timedOut(Call call, String detail) {
+  private Result<Handled> timedOut(Call call, String detail) {
     return Result.failed(
         Failure.Kind.TIMEOUT,
         entity + " did not respond within " + DurationText.of(call.timeout) + detail);
@@ -297,7 +295,7 @@ final class SendQueue {
         });
   }
 
-  private void end(Call call, Result<Optional<Bytes>> result) {
+  private void end(Call call, Result<Handled> result) {
     call.destination = null;
     call.expiry.cancel();
     calls.remove(call);

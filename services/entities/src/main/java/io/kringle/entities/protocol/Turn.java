@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Applies everything that waits for a durable entity to a {@link Draft}: acknowledgements, due
@@ -41,9 +42,11 @@ final class Turn {
       new Rejected(Failure.Kind.UNAVAILABLE, "the command has waited far beyond its timeout");
 
   private final EntityId entity;
-  private final HostedType.Durable type;
+  private final WatchedHandler handler;
   private final Draft draft;
-  private final long now;
+
+  /** The entity's clock, which advances while handlers run. */
+  private final LongSupplier clock;
 
   /** A command, with its caller's deadline on the entity's clock. */
   record Call(Invoke request, long deadline) {}
@@ -78,11 +81,11 @@ final class Turn {
       List<Acknowledged> acknowledgements,
       List<EntityMessage> responses) {}
 
-  Turn(EntityId entity, HostedType.Durable type, Snapshot before, long now, long firstId) {
+  Turn(EntityId entity, WatchedHandler handler, Snapshot before, LongSupplier clock, long firstId) {
     this.entity = entity;
-    this.type = type;
-    this.now = now;
-    draft = new Draft(before, now, firstId);
+    this.handler = handler;
+    this.clock = clock;
+    draft = new Draft(before, clock, firstId);
   }
 
   Output run(Input input) {
@@ -112,7 +115,8 @@ final class Turn {
         Optional<Failed> failure = apply(timer.command(), 0);
         if (failure.isPresent()) {
           draft.put(
-              new EntityMetadata.Timer(timer.name(), now + TIMER_RETRY_MILLIS, timer.command()));
+              new EntityMetadata.Timer(
+                  timer.name(), clock.getAsLong() + TIMER_RETRY_MILLIS, timer.command()));
           problem =
               Optional.of(
                   "timer " + Names.abbreviate(timer.name()) + " fails: " + failure.get().reason());
@@ -141,6 +145,11 @@ final class Turn {
     return handle(command)
         .fold(
             transition -> {
+              if (transition.response().isError()) {
+                String reason =
+                    "the entity reported the error " + transition.response().errorCode();
+                return Optional.of(new Failed(Failure.Kind.REFUSED, reason));
+              }
               long growth = draft.growth(transition) + reserved;
               if (growth > Draft.MAX_CALLER_BYTES) {
                 return Optional.of(tooLarge(growth));
@@ -151,13 +160,13 @@ final class Turn {
               draft.apply(transition);
               return Optional.empty();
             },
-            failure -> Optional.of(failed(failure)));
+            failure -> Optional.of(Failed.of(failure)));
   }
 
   private EntityMessage respond(Call call) {
     Invoke request = call.request();
     ReceiptTable receipts = draft.receipts;
-    if (now - call.deadline() > ReceiptTable.RETENTION_MILLIS / 2) {
+    if (clock.getAsLong() - call.deadline() > ReceiptTable.RETENTION_MILLIS / 2) {
       return EXPIRED;
     }
     receipts.acknowledge(request);
@@ -194,15 +203,19 @@ final class Turn {
     return handle(command.payload())
         .fold(
             transition -> {
-              if (command.needsReply() && transition.reply().isEmpty()) {
+              Handled response = transition.response();
+              if (command.needsReply() && response.reply().isEmpty()) {
                 String reason = entity + " has no reply to this command; send it with tell";
                 return record(call, new Failed(Failure.Kind.REFUSED, reason), Optional.empty());
               }
-              boolean keepsReply = command.needsReply() || ReceiptTable.isKeyed(call.request());
-              Handled outcome = keepsReply ? new Handled(transition.reply()) : Handled.NO_REPLY;
+              boolean keepsReply =
+                  response.isError()
+                      || command.needsReply()
+                      || ReceiptTable.isKeyed(call.request());
+              Handled outcome = keepsReply ? response : Handled.NO_REPLY;
               return record(call, outcome, Optional.of(transition).filter(draft::hasEffect));
             },
-            failure -> record(call, failed(failure), Optional.empty()));
+            failure -> record(call, Failed.of(failure), Optional.empty()));
   }
 
   /** Applies an effect and remembers its outcome, if both fit. */
@@ -229,7 +242,7 @@ final class Turn {
   }
 
   private Result<Transition> handle(Bytes command) {
-    return type.handle(entity.key(), draft.state(), command);
+    return handler.handle(draft.state(), command);
   }
 
   private boolean fits(long growth, int limit) {
@@ -249,9 +262,5 @@ final class Turn {
         Failure.Kind.TOO_LARGE,
         "the messages, timers and reply of the command take %d bytes; the maximum is %d"
             .formatted(bytes, Draft.MAX_CALLER_BYTES));
-  }
-
-  private static Failed failed(Failure failure) {
-    return new Failed(failure.kind(), failure.message());
   }
 }

@@ -10,22 +10,28 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.entities.ActorEntity;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +51,17 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   private final ActorSystem<?> system;
   private final PayloadType<C> commands;
   private final PayloadType<R> replies;
+  private final PayloadTypes types;
+  private final LongSupplier clock;
   private final Consumer<Throwable> log;
 
-  ActorType(ActorEntity<C, R, M> definition, PayloadTypes types, Consumer<Throwable> log) {
+  ActorType(
+      ActorEntity<C, R, M> definition,
+      PayloadTypes types,
+      LongSupplier clock,
+      Consumer<Throwable> log) {
+    this.types = types;
+    this.clock = clock;
     this.definition = definition;
     this.system = definition.system();
     this.log = log;
@@ -56,8 +70,13 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   }
 
   @Override
-  public HostedType.Actor spawn(String key, Consumer<Optional<Failure>> stopped) {
-    Interceptor interceptor = new Interceptor(stopped);
+  public CallWatch watch() {
+    return new ThreadWatch(clock, log);
+  }
+
+  @Override
+  public HostedType.Actor spawn(String key, CallWatch watch, Consumer<Optional<Failure>> stopped) {
+    Interceptor interceptor = new Interceptor(watch, stopped);
     Behavior<M> inner = Behaviors.setup(context -> definition.behavior().apply(key));
     try {
       return new Handle(
@@ -100,7 +119,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
     }
 
     void fail(Failure failure) {
-      end(new Failed(failure.kind(), failure.message()));
+      end(Failed.of(failure));
     }
   }
 
@@ -122,13 +141,26 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       return () -> call.isTaken;
     }
 
+    /**
+     * Sends the command only after the callback is in place, which an ordinary ask does not. A
+     * reply is then reported from the actor's thread, and so before any stop or failure that
+     * follows it.
+     */
     private void ask(Pending call, Duration timeout) {
+      AtomicReference<ActorRef<R>> receiver = new AtomicReference<>();
       try {
         // Akka's stages run other dependents on the common pool.
         var unused =
-            AskPattern.<Control, R>ask(
-                    actor, replyTo -> new Envelope(call, replyTo), timeout, system.scheduler())
+            AskPattern.<Pending, R>ask(
+                    system.ignoreRef(),
+                    replyTo -> {
+                      receiver.set(replyTo);
+                      return call;
+                    },
+                    timeout,
+                    system.scheduler())
                 .whenCompleteAsync((reply, failure) -> replied(call, reply), Runnable::run);
+        actor.tell(new Envelope(call, Objects.requireNonNull(receiver.get())));
       } catch (RuntimeException terminated) {
         // The actor has stopped with its system, and the report of that returns the command.
         call.isExpired = true;
@@ -144,7 +176,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         return;
       }
       try {
-        call.end(new Handled(Optional.of(Payloads.limited("the reply", replies.write(reply)))));
+        call.end(new Handled(Optional.of(Payloads.limited("the reply", replies.write(reply))), ""));
       } catch (RuntimeException unserializable) {
         log.accept(unserializable);
         call.fail(Payloads.failure(unserializable));
@@ -159,15 +191,36 @@ final class ActorType<C, R, M> implements HostedType.Actors {
 
   private final class Interceptor extends BehaviorInterceptor<Control, M> {
     private final Consumer<Optional<Failure>> stopped;
+    private final CallWatch watch;
     private boolean hasStopped;
 
-    Interceptor(Consumer<Optional<Failure>> stopped) {
+    Interceptor(CallWatch watch, Consumer<Optional<Failure>> stopped) {
       super(Control.class);
+      this.watch = watch;
       this.stopped = stopped;
     }
 
     @Override
     public Behavior<M> aroundStart(TypedActorContext<Control> context, PreStartTarget<M> target) {
+      return watched(Bytes.EMPTY, () -> start(context, target));
+    }
+
+    /** Stops an abandoned actor, because its successor gets the commands in its mailbox. */
+    private Behavior<M> watched(Bytes command, Supplier<Behavior<M>> call) {
+      if (!watch.enter(command)) {
+        return Behaviors.stopped();
+      }
+      Behavior<M> next;
+      boolean isInTime;
+      try {
+        next = call.get();
+      } finally {
+        isInTime = watch.exit();
+      }
+      return isInTime ? next : Behaviors.stopped();
+    }
+
+    private Behavior<M> start(TypedActorContext<Control> context, PreStartTarget<M> target) {
       try {
         Behavior<M> started = target.start(context);
         if (!Behavior.isAlive(started)) {
@@ -187,8 +240,13 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       if (!(message instanceof Envelope envelope)) {
         return Behaviors.stopped();
       }
+      envelope.call().isTaken = true;
+      return watched(envelope.call().command.payload(), () -> receive(context, envelope, target));
+    }
+
+    private Behavior<M> receive(
+        TypedActorContext<Control> context, Envelope envelope, ReceiveTarget<M> target) {
       Pending call = envelope.call();
-      call.isTaken = true;
       try {
         Behavior<M> next =
             unwrap(envelope).map(own -> target.apply(context, own)).orElseGet(Behaviors::same);
@@ -202,9 +260,9 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         return next;
       } catch (Throwable thrown) {
         // An Error that reached Akka would terminate the application's actor system.
-        log.accept(thrown);
-        call.fail(Payloads.failure(thrown));
-        return Behaviors.stopped();
+        Outcome outcome = Payloads.outcome(thrown, types, log);
+        call.end(outcome);
+        return outcome instanceof Handled ? Behaviors.same() : Behaviors.stopped();
       }
     }
 

@@ -6,6 +6,10 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.HostedType.Send;
 import io.kringle.entities.protocol.HostedType.TimerChange;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Calls the function of a {@link DurableEntity} with serialized values. Thread-safe. */
 final class DurableType<S, C, R> implements HostedType.Durable {
@@ -33,22 +38,30 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   private final Map<Class<?>, PayloadType<?>> messageTypes = new ConcurrentHashMap<>();
   private final Bytes initialState;
   private final Executor executor;
+  private final LongSupplier clock;
   private final Consumer<Throwable> log;
 
   DurableType(
       DurableEntity<S, C, R> definition,
       PayloadTypes types,
       Executor executor,
+      LongSupplier clock,
       Consumer<Throwable> log) {
     this.handler = definition.handler();
     this.types = types;
     this.executor = executor;
+    this.clock = clock;
     this.log = log;
     states = types.of(definition.stateClass());
     commands = types.of(definition.type().commands());
     replies = types.of(definition.type().replies());
     initialState =
         Payloads.readable("the initial state", states, states.write(definition.initialState()));
+  }
+
+  @Override
+  public CallWatch watch() {
+    return new ThreadWatch(clock, log);
   }
 
   @Override
@@ -68,8 +81,10 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     try {
       return decodeAndHandle(key, stored, command);
     } catch (Throwable thrown) {
-      log.accept(thrown);
-      return Result.failed(Payloads.failure(thrown));
+      Outcome outcome = Payloads.outcome(thrown, types, log);
+      return outcome instanceof Failed bug
+          ? Result.failed(bug.kind(), bug.reason())
+          : Result.ok(new Transition(stored, false, (Handled) outcome, List.of(), List.of()));
     }
   }
 
@@ -105,7 +120,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     effect.timers().forEach(timer -> timers.add(encode(timer)));
     Optional<Bytes> reply =
         effect.response().map(value -> Payloads.limited("the reply", replies.write(value)));
-    return Result.ok(new Transition(next, reply, messages, timers));
+    return Result.ok(
+        new Transition(next, effect.isDeleted(), new Handled(reply, ""), messages, timers));
   }
 
   @SuppressWarnings("unchecked") // Justification: the map has each class with its own type.

@@ -48,7 +48,7 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
 
   LiveEntities(NodeContext context) {
     this.context = context;
-    outgoing = new OutgoingCommands(context.calls());
+    outgoing = new OutgoingCommands(context.calls(), context.payloadTypes());
   }
 
   @Override
@@ -142,6 +142,7 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
           durable,
           context.payloadTypes(),
           context.handlers().concurrent(handler, concurrency),
+          context.calls()::nanos,
           log);
     }
     if (!(definition instanceof ActorEntity<?, ?, ?> actors)) {
@@ -153,7 +154,7 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
               + handler
               + "; use a DurableEntity, or real nodes");
     }
-    return new ActorType<>(actors, context.payloadTypes(), log);
+    return new ActorType<>(actors, context.payloadTypes(), context.calls()::nanos, log);
   }
 
   @Override

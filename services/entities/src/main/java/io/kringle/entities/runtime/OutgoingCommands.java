@@ -2,15 +2,20 @@ package io.kringle.entities.runtime;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.admission.FairShare;
 import io.kringle.node.spi.admission.InFlightRequests;
+import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.spi.json.ServiceErrors;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,13 +26,15 @@ final class OutgoingCommands {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   final CallQueue calls;
+  private final PayloadTypes types;
 
   /** Keeps one type that does not respond from using all of the node's calls. */
   private final FairShare share;
 
   private final InFlightRequests inFlight = new InFlightRequests();
 
-  OutgoingCommands(CallQueue calls) {
+  OutgoingCommands(CallQueue calls, PayloadTypes types) {
+    this.types = types;
     this.calls = calls;
     share = new FairShare(calls.limit(), MAX_BYTES);
   }
@@ -46,11 +53,19 @@ final class OutgoingCommands {
               RETRY_AFTER));
     }
     boolean isCounted = inFlight.tryBegin();
+    Response response = new Response();
     KringleFuture<Optional<Bytes>> result =
         calls.ask(
             "entity",
-            OutgoingCommands::exception,
-            (stack, done) -> stack.layer(EntitiesLayer.class).send(entity, command, timeout, done));
+            response::exception,
+            (stack, done) ->
+                stack
+                    .layer(EntitiesLayer.class)
+                    .send(
+                        entity,
+                        command,
+                        timeout,
+                        outcome -> done.accept(outcome.then(response::reply))));
     var unused =
         result.whenComplete(
             (reply, failure) -> {
@@ -62,9 +77,26 @@ final class OutgoingCommands {
     return result;
   }
 
-  private static KringleException exception(Failure failure) {
-    return failure.kind() == Failure.Kind.OVERLOADED
-        ? KringleException.overloaded(failure.message(), RETRY_AFTER)
-        : ApiFailures.of(failure);
+  /** Keeps the body of an expected error, for which a {@link Failure} has no room. */
+  private final class Response {
+    private volatile Bytes body = Bytes.EMPTY;
+
+    Result<Optional<Bytes>> reply(Handled handled) {
+      if (!handled.isError()) {
+        return Result.ok(handled.reply());
+      }
+      body = handled.reply().orElse(Bytes.EMPTY);
+      return Result.failed(Failure.Kind.SERVICE_ERROR, handled.errorCode());
+    }
+
+    KringleException exception(Failure failure) {
+      if (failure.kind() == Failure.Kind.SERVICE_ERROR
+          && ServiceException.isCode(failure.message())) {
+        return ServiceErrors.received(failure.message(), body, types);
+      }
+      return failure.kind() == Failure.Kind.OVERLOADED
+          ? KringleException.overloaded(failure.message(), RETRY_AFTER)
+          : ApiFailures.of(failure);
+    }
   }
 }

@@ -1,11 +1,19 @@
 package io.kringle.entities.runtime;
 
 import io.kringle.EntityType;
+import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.spi.json.ServiceErrors;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Serializes the values of entities within their size limit. */
 final class Payloads {
@@ -36,6 +44,25 @@ final class Payloads {
     return thrown instanceof TooLargeException large
         ? Failure.of(Failure.Kind.TOO_LARGE, large.reason)
         : Failure.of(Failure.Kind.REFUSED, "the entity failed: " + ApiFailures.reason(thrown));
+  }
+
+  /**
+   * Returns the outcome for an exception of an entity's code, and logs any but an expected error.
+   */
+  static Outcome outcome(Throwable thrown, PayloadTypes types, Consumer<Throwable> log) {
+    if (ApiFailures.cause(thrown) instanceof ServiceException error) {
+      try {
+        return new Handled(Optional.of(ServiceErrors.body(error, types)), error.code());
+      } catch (IllegalArgumentException unsendable) {
+        return bug(unsendable, log);
+      }
+    }
+    return bug(thrown, log);
+  }
+
+  private static Failed bug(Throwable thrown, Consumer<Throwable> log) {
+    log.accept(thrown);
+    return Failed.of(failure(thrown));
   }
 
   static Failure invalidCommand(MalformedEntityException mismatch) {

@@ -10,6 +10,7 @@ import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
+import io.kringle.ServiceException;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.net.http.HttpRequest;
@@ -34,11 +35,14 @@ final class EntitiesHttpTest extends GatewayFixture {
 
   record Total(long value) {}
 
-  /** Zero blocks, and a negative amount throws. */
+  /** Zero blocks, a negative amount is a bug, and a large one an expected error. */
   private EntityEffect<Total, Add, Total> add(
       Total total, Add add, EntityEffect<Total, Add, Total> effect) {
     if (add.amount() < 0) {
       throw new IllegalArgumentException("no refunds");
+    }
+    if (add.amount() > 100) {
+      throw new ServiceException("too-much", new Add(100));
     }
     if (add.amount() == 0) {
       unblocked.join();
@@ -91,6 +95,15 @@ final class EntitiesHttpTest extends GatewayFixture {
     HttpResponse<String> thrown = send(adding("k", -1));
     assertProblem(thrown, 502);
     assertThat(thrown.body()).contains("no refunds");
+  }
+
+  @Test
+  void anExpectedErrorHasItsCodeAndBody() {
+    HttpResponse<String> refused = send(adding("k", 101));
+
+    assertThat(refused.statusCode()).isEqualTo(422);
+    assertThat(json(refused).get("code").asText()).isEqualTo("too-much");
+    assertThat(json(refused).get("value").asText()).isEqualTo("{\"amount\":100}");
   }
 
   @Test

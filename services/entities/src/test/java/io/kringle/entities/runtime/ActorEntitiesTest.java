@@ -17,6 +17,7 @@ import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
 import io.kringle.entities.ActorEntity;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.ring.Id;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Actors on real nodes. */
@@ -40,6 +42,7 @@ final class ActorEntitiesTest {
   private static final int MAX_ACTIVE = 20;
   private static final Set<String> STOPPED = ConcurrentHashMap.newKeySet();
   private static final Semaphore GATE = new Semaphore(0);
+  private static final Semaphore HANG = new Semaphore(0);
 
   private static ActorSystem<Void> system;
   private static Kringle host;
@@ -55,6 +58,16 @@ final class ActorEntitiesTest {
             request -> {
               switch (request.text()) {
                 case "throw" -> throw new StackOverflowError("too deep");
+                case "refuse" -> throw new ServiceException("closed", lines);
+                case "bye" -> {
+                  request.replyTo().tell("bye");
+                  return Behaviors.stopped();
+                }
+                case "crash" -> {
+                  request.replyTo().tell("crash");
+                  throw new IllegalStateException("after the reply");
+                }
+                case "hang" -> HANG.acquireUninterruptibly();
                 case "block" -> GATE.acquire();
                 case "ignore" -> {
                   return Behaviors.same();
@@ -131,6 +144,38 @@ final class ActorEntitiesTest {
     blocked.await();
     assertFails(Kind.REFUSED, thrown).withMessageContaining("too deep");
     assertThat(next.await()).isEqualTo("b");
+  }
+
+  @Test
+  void replySurvivesTheEndOfItsActor() {
+    for (int i = 0; i < 300; i++) {
+      String last = i % 10 == 0 ? "crash" : "bye";
+      ref("brief").ask("a").await();
+      assertThat(ref("brief").ask(last).await()).isEqualTo(last);
+    }
+  }
+
+  @Test
+  void expectedErrorReachesItsCallerAndTheActorGoesOn() {
+    ref("strict").ask("a").await();
+    assertThatExceptionOfType(ServiceException.class)
+        .isThrownBy(ref("strict").ask("refuse")::await)
+        .returns("closed", ServiceException::code)
+        .returns("a", error -> error.body(String.class));
+    assertThat(ref("strict").ask("b").await()).isEqualTo("ab");
+  }
+
+  @Test
+  @Tag("long")
+  void actorThatExceedsItsTimeLimitIsReplaced() {
+    CallOptions patient = CallOptions.timeout("2m");
+    KringleFuture<String> slow = ref("hanging").ask("hang", patient);
+    KringleFuture<String> next = ref("hanging").ask("a", patient);
+    assertFails(Kind.OUTCOME_UNKNOWN, slow).withMessageContaining("interrupted");
+    assertThat(next.await()).isEqualTo("a");
+    HANG.release();
+    Await.await().until(() -> STOPPED.contains("hanging"));
+    assertThat(ref("hanging").ask("b").await()).isEqualTo("ab");
   }
 
   @Test

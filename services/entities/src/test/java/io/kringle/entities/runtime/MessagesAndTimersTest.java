@@ -7,6 +7,7 @@ import io.kringle.KringleFuture;
 import io.kringle.entities.runtime.Accounts.Account;
 import io.kringle.entities.runtime.Accounts.Cancel;
 import io.kringle.entities.runtime.Accounts.Close;
+import io.kringle.entities.runtime.Accounts.Deposit;
 import io.kringle.entities.runtime.Accounts.Read;
 import io.kringle.entities.runtime.Accounts.Schedule;
 import io.kringle.entities.runtime.Accounts.Transfer;
@@ -145,6 +146,23 @@ final class MessagesAndTimersTest extends AccountRing {
     accounts.isBroken = false;
     run(6);
     assertThat(balance(0, "ann")).isEqualTo(7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"effect", "store", "prefix"})
+  void deletionCancelsTimers(String way) {
+    get(account(0, "ann").tell(new Deposit(1)));
+    get(account(0, "ann").tell(new Schedule(2_000, 7)));
+    switch (way) {
+      case "effect" -> get(account(0, "ann").tell(new Close()));
+      case "store" -> get(ring.node(0).store().delete("entity.account/ann"));
+      default -> get(ring.node(0).store().deleteByPrefix(Accounts.TYPE.storePrefix()));
+    }
+    run(5);
+    assertThat(stored(0, "ann")).isEmpty();
+    get(account(0, "ann").tell(new Schedule(1_000, 3)));
+    run(2);
+    assertThat(balance(0, "ann")).isEqualTo(3);
   }
 
   @Test

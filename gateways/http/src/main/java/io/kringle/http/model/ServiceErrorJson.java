@@ -1,11 +1,9 @@
-package io.kringle.calls.http;
+package io.kringle.http.model;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.ProblemJson;
 
 /**
- * The JSON body of the HTTP response that reports a service's expected error. It is a problem
+ * The JSON body of the HTTP response that reports a handler's expected error. It is a problem
  * document, extended by the error's code and body.
  */
 public record ServiceErrorJson(
