@@ -11,12 +11,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Holds this node's request handlers for replicated collections, at most one per kind. */
 public final class CollectionHandlers {
+  private static final int FRAMES_TO_CHANGE = 256;
+  private static final int FRAMES_TO_SUSPEND = 2_048;
+
   private final World world;
   private final Map<CollectionKind, ItemCollections.Handler> byKind =
       new TreeMap<>(Comparator.comparingInt(CollectionKind::number));
+
+  /** The error that has interrupted {@link #changeReplica}, and must end the node's instance. */
+  private @Nullable Error fatal;
 
   CollectionHandlers(World world) {
     this.world = world;
@@ -45,8 +52,8 @@ public final class CollectionHandlers {
       ItemCollections.Handler handler, Function<ItemCollections.Handler, T> question, T fallback) {
     try {
       return question.apply(handler);
-    } catch (RuntimeException fault) {
-      world.contain("the handler of a collection", fault);
+    } catch (Throwable thrown) {
+      contain("the handler of a collection", thrown);
       return fallback;
     }
   }
@@ -71,20 +78,57 @@ public final class CollectionHandlers {
   private void leadershipChanged(ItemCollections.Handler handler) {
     try {
       handler.onLeadershipChanged();
-    } catch (RuntimeException fault) {
-      world.contain("the handler of a collection", fault);
+    } catch (Throwable thrown) {
+      contain("the handler of a collection", thrown);
     }
   }
 
-  /** Runs code of a collection's handler; reports an exception, and passes it to {@code failed}. */
+  /** Runs code of a collection's handler; reports whatever it throws, also to {@code failed}. */
   // Justification for the broad catch: a defect in one feature must not stop the node.
   @SuppressWarnings("IllegalCatch")
   public void guard(Id collection, Runnable action, Consumer<RuntimeException> failed) {
     try {
       action.run();
-    } catch (RuntimeException fault) {
-      world.contain("the handler of collection " + collection, fault);
-      failed.accept(fault);
+    } catch (Throwable thrown) {
+      failed.accept(contain("the handler of collection " + collection, thrown));
+    }
+  }
+
+  /**
+   * Runs code of the replica on behalf of a handler. An {@link Error} in it may leave the log half
+   * changed, so no guard contains that error. A handler that has used up the stack overflows before
+   * the action begins.
+   */
+  // Justification for the broad catch: the error is rethrown.
+  @SuppressWarnings("IllegalCatch")
+  public void changeReplica(Runnable action) {
+    requireStack(FRAMES_TO_CHANGE);
+    try {
+      action.run();
+    } catch (Error error) {
+      fatal = error;
+      throw error;
+    }
+  }
+
+  private RuntimeException contain(String where, Throwable thrown) {
+    if (fatal != null) {
+      throw fatal;
+    }
+    if (thrown instanceof StackOverflowError) {
+      // A guard deep within the recursion could not finish the suspension, so an outer one does.
+      requireStack(FRAMES_TO_SUSPEND);
+    }
+    RuntimeException fault =
+        thrown instanceof RuntimeException exception ? exception : new ServiceError(thrown);
+    world.contain(where, fault);
+    return fault;
+  }
+
+  /** Throws a {@link StackOverflowError} unless the stack has room for some small frames. */
+  private static void requireStack(int frames) {
+    if (frames > 0) {
+      requireStack(frames - 1);
     }
   }
 }

@@ -48,7 +48,7 @@ public final class ItemReader {
     isDryRun = true;
     try {
       reads.run();
-    } catch (RuntimeException ignored) {
+    } catch (Throwable ignored) {
       // The step itself meets the unreadable item, and reports it.
     } finally {
       source = storage;

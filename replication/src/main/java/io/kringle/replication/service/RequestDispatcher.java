@@ -118,23 +118,22 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     List<Id> all = definition.fixed;
     while (visited < all.size()) {
       List<Id> next = all.subList(visited, Math.min(all.size(), visited + ItemLoader.MAX_STATES));
-      if (!loader.isLoaded(() -> forEachUrgent(next, states::prefetchState), this::loadFixed)) {
+      Runnable dryRun = () -> next.forEach(id -> ifUrgent(id, states::prefetchState));
+      if (!loader.isLoaded(dryRun, this::loadFixed)) {
         return;
       }
       visited += next.size();
-      forEachUrgent(next, states::load);
+      next.forEach(id -> host.collections.guard(id, () -> ifUrgent(id, states::load)));
     }
     definition.afterLoadingAtOnce.run();
   }
 
-  /** Visits the collections whose states are built when their terms start. */
-  private void forEachUrgent(List<Id> collections, Consumer<Id> action) {
-    for (Id id : collections) {
-      host.collections
-          .term(id)
-          .filter(term -> definition.isLoadedAtOnce.test(new StoredItems(host, id), term))
-          .ifPresent(term -> action.accept(id));
-    }
+  /** Visits a collection if its state is built when its term starts. */
+  private void ifUrgent(Id id, Consumer<Id> action) {
+    host.collections
+        .term(id)
+        .filter(term -> definition.isLoadedAtOnce.test(new StoredItems(host, id), term))
+        .ifPresent(term -> action.accept(id));
   }
 
   @Override

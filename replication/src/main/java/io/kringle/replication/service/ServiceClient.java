@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /**
  * Sends requests to the collections of one {@link ReplicatedService}, wherever they are led. Call
- * it within a step of the node. Callbacks run in a later step. The kind in a collection's id is
+ * it within a step of the node. Handlers and callbacks run in a later step, also on this node. The kind in a collection's id is
  * replaced with that of the service.
  *
  * <p>A call is retried with back-off until its timeout: after a lost message or leader, after a

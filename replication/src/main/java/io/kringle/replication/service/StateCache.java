@@ -144,7 +144,7 @@ final class StateCache<S extends ServiceState> {
     S state;
     try {
       state = definition.loader.apply(context);
-    } catch (RuntimeException fault) {
+    } catch (Throwable fault) {
       context.end(true);
       throw fault;
     }

@@ -113,9 +113,14 @@ class LaterCallbackTest {
             done -> {
               long before = threads.getCurrentThreadAllocatedBytes();
               for (int i = 0; i < 200; i++) {
-                call.make(result -> successes.add(result.isOk()));
+                call.make(
+                    result -> {
+                      if (successes.isEmpty()) {
+                        done.accept(Result.ok(threads.getCurrentThreadAllocatedBytes() - before));
+                      }
+                      successes.add(result.isOk());
+                    });
               }
-              done.accept(Result.ok(threads.getCurrentThreadAllocatedBytes() - before));
             });
     cluster.run(Duration.ofMillis(1));
 

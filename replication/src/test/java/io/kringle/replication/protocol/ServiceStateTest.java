@@ -25,6 +25,7 @@ import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -117,6 +118,54 @@ final class ServiceStateTest {
 
     assertThat(add(service, ID)).isEqualTo(Result.ok(new Sum(2)));
     assertThat(ring.node().disk.cache.blockingReads).isZero();
+  }
+
+  @Test
+  void aLoaderMaySendRequestsToItsOwnCollection() {
+    List<Result<Sum>> results = new ArrayList<>();
+    ReplicatedService<State> service =
+        ReplicatedService.of(
+                KIND,
+                context -> {
+                  ServiceClient client = context.host().client(KIND).orElseThrow();
+                  client.call(ID, new Get(), results::add);
+                  client.call(ID, new Add(1), results::add);
+                  return new State(context);
+                })
+            .command(Add.class, State::add)
+            .query(Get.class, (state, get) -> Result.ok(state.sum()))
+            .start(ring.node().serviceHost());
+
+    Outcomes.valueOf(add(service, ID));
+    ring.cluster().run(Duration.ofSeconds(1));
+
+    assertThat(loads).containsExactly(ID);
+    assertThat(results).hasSize(2).allMatch(Result::isOk);
+  }
+
+  @Test
+  void aFaultInTheChoiceOfUrgentCollectionsSuspendsOnlyItsCollection() {
+    Id healthy = KIND.collection("healthy");
+    ring.cluster().simulation.onContained(fault -> {});
+    Cluster.Node node = ring.node();
+    node.kill();
+    node.restart();
+    ReplicatedService<State> service =
+        start(
+            ring,
+            builder ->
+                builder.only(
+                    List.of(ID, healthy),
+                    (items, term) -> {
+                      if (items.id().equals(ID)) {
+                        throw new AssertionError("planted");
+                      }
+                      return true;
+                    }));
+    ring.cluster().run(Duration.ofSeconds(3));
+
+    assertThat(service.suspended()).extracting(StoredItems::id).containsExactly(ID);
+    assertThat(loads).containsExactly(healthy);
   }
 
   @Test

@@ -45,6 +45,10 @@ final class SuspensionTest {
   private final List<RuntimeException> contained = new ArrayList<>();
   private Optional<Path> failing = Optional.empty();
   private int ticks;
+  private Consumer<String> fault =
+      text -> {
+        throw new ArithmeticException(text);
+      };
 
   enum Path {
     LOAD,
@@ -57,7 +61,7 @@ final class SuspensionTest {
 
   private void pass(Id collection, Path path) {
     if (collection.equals(FAULTY) && failing.equals(Optional.of(path))) {
-      throw new ArithmeticException("planted in " + path);
+      fault.accept("planted in " + path);
     }
   }
 
@@ -184,6 +188,33 @@ final class SuspensionTest {
     assertThat(leader.replication.suspended().list())
         .extracting(Suspension::state)
         .containsExactly(Suspension.State.RESUMED);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anErrorSuspendsOneCollectionForAWhile(Path path) {
+    fault =
+        text -> {
+          throw new OutOfMemoryError(text);
+        };
+    anExceptionSuspendsOneCollectionForAWhile(path);
+  }
+
+  @Test
+  void anEndlessRecursionThroughTheGuardSuspendsOneCollectionForAWhile() {
+    fault = text -> recurse();
+    failIn(Path.LOAD);
+    ask(FAULTY, STORE);
+    assertThat(failure(ask(FAULTY, STORE)).message()).contains("suspended", "StackOverflowError");
+    assertThat(ask(HEALTHY, STORE).isOk()).isTrue();
+
+    failing = Optional.empty();
+    cluster.run(Duration.ofSeconds(11));
+    assertThat(ask(FAULTY, STORE).isOk()).isTrue();
+  }
+
+  private void recurse() {
+    leader.replication.collections().guard(FAULTY, this::recurse);
   }
 
   @Test

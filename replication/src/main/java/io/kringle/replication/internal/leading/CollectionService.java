@@ -331,7 +331,9 @@ public final class CollectionService {
               Failure.Kind.UNAVAILABLE,
               "a majority of the replicas is unreachable, so the change cannot be committed");
     }
-    proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
+    Consumer<ClientMessage.Reply> decided =
+        reply -> done.accept(reply instanceof RecordMessage.WriteReply);
+    replica.node.collectionHandlers.changeReplica(() -> proposals.propose(op, entry, decided));
     return Optional.empty();
   }
 

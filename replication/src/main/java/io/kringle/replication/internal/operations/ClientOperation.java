@@ -97,7 +97,7 @@ final class ClientOperation extends Deadline {
     this.done = done;
   }
 
-  /** Starts. Even an immediate reply of a local leader reaches the caller in a later step. */
+  /** Starts. Even an immediate failure reaches the caller in a later step. */
   void begin() {
     isBeginning = true;
     next();
@@ -123,7 +123,7 @@ final class ClientOperation extends Deadline {
     if (client.server.leads(id)) {
       int mine = ++attempt;
       sending(client.server.applied(id));
-      client.server.serve(request, reply -> onReply(mine, reply));
+      client.local.send(request, reply -> onReply(mine, reply));
       return;
     }
     Optional<Peer> leader = client.known(id).map(LeaderCache.Known::leader);

@@ -41,6 +41,7 @@ public final class OperationClient {
   final ReplicationContext node;
   final OperationServer server;
   final LeaderCache leaders = new LeaderCache();
+  final LocalRequests local = new LocalRequests(this);
   final AppendBundler appends = new AppendBundler(this);
 
   /** A finished operation is removed immediately, so a slow one delays no other. */
@@ -89,13 +90,23 @@ public final class OperationClient {
     }
     ClientOperation operation = begin(id, request, deadline, done);
     operation.isAbandoned = isAbandoned;
+    whenRoomFor(request, operation::begin);
+  }
+
+  /** Starts a write now, and anything else {@linkplain #whenRoom when there is room}. */
+  void whenRoomFor(ClientMessage request, Runnable start) {
     // A request to a collection may be a read.
-    if (request instanceof ClientMessage.Mutation
+    if ((request instanceof ClientMessage.Mutation || request instanceof RecordMessage.WriteAll)
         && !(request instanceof CollectionMessage.CollectionRequest)) {
-      operation.begin();
+      start.run();
     } else {
-      whenRoom(operation::begin);
+      whenRoom(start);
     }
+  }
+
+  /** Runs an action in a later step, after the actions and replies that are deferred already. */
+  void later(Runnable action) {
+    answers.add(action);
   }
 
   /** Replies in a later step, so that no callback runs before its call has returned. */
@@ -246,7 +257,7 @@ public final class OperationClient {
   /** Sends one attempt to a node, possibly this one. */
   void send(Peer peer, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
     if (node.isSelf(peer)) {
-      server.serve(request, reply -> done.accept(Result.ok(reply)));
+      local.send(request, reply -> done.accept(Result.ok(reply)));
     } else {
       node.routing.ask(peer, request, attemptOptions(deadline), done);
     }

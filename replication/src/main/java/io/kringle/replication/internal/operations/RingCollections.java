@@ -37,7 +37,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   private final OperationServer server;
   private final long session;
 
-  /** Defers callbacks, as a local handler may reply within the call. */
+  /** Defers callbacks, which would otherwise run within the code of a local handler. */
   private final DeferredCalls callbacks;
 
   private long changes;

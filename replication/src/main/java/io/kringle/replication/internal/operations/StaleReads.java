@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -31,13 +30,11 @@ final class StaleReads {
 
   private final ReplicationContext node;
   private final OperationClient client;
-  private final OperationServer server;
   private int inFlight;
 
   StaleReads(OperationClient client) {
     this.node = client.node;
     this.client = client;
-    this.server = client.server;
   }
 
   /** Reads a key; {@code done} is called once, within the timeout. */
@@ -50,7 +47,7 @@ final class StaleReads {
       return;
     }
     inFlight++;
-    client.whenRoom(new Read(key, node.deadline(timeout), done)::begin);
+    new Read(key, node.deadline(timeout), done).begin();
   }
 
   /** One read, which is always either waiting for one reply or backing off. */
@@ -76,7 +73,10 @@ final class StaleReads {
 
     void begin() {
       isLocal = true;
-      server.readStale(request.key(), this::onLocal);
+      client.local.readStale(request.key(), this::onLocal, this::limitWait);
+    }
+
+    private void limitWait() {
       if (isLocal) {
         // The disk is slow, and may never respond.
         long left = Math.max(0, deadline - node.world.now());
@@ -93,8 +93,7 @@ final class StaleReads {
       expiry.cancel();
       expiry = Timer.NONE;
       if (local.isPresent()) {
-        int bytes = local.get().value().map(Bytes::size).orElse(0);
-        client.later(this::finish, Result.ok(local.get()), bytes);
+        finish(Result.ok(local.get()));
       } else if (hasWaited && node.world.now() >= deadline) {
         next();
       } else {

@@ -47,6 +47,13 @@ abstract class BlobRing {
     run(5);
   }
 
+  /** Ends the ring and erases its disks, so that another one can start. */
+  void destroy() {
+    ring.close();
+    disks.clear();
+    ids.clear();
+  }
+
   void install(Kringle node) {
     String id = node.members().self().id();
     if (disks.putIfAbsent(id, new Disk()) == null) {

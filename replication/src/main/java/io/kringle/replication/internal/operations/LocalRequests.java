@@ -1,0 +1,60 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.replication.Versioned;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.RecordMessage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Carries the requests of this node to its own {@link OperationServer}, as the network does for
+ * other nodes. It is the only way there.
+ *
+ * <p>Invariant: a request is served only after the call of its sender has returned. The
+ * sender may be the very service that receives the request, in the middle of a change or while its
+ * state is being built.
+ */
+final class LocalRequests {
+  private final OperationClient client;
+
+  /**
+   * The further chunks of the multi-key read that is being served. They go before other requests,
+   * because the values of a read count against the limit only once the read is complete.
+   */
+  private final Deque<Runnable> nextChunks = new ArrayDeque<>();
+
+  private boolean isServingBatch;
+
+  LocalRequests(OperationClient client) {
+    this.client = client;
+  }
+
+  /** Sends a request. Writes keep their order; a read may wait until there is room for it. */
+  void send(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    if (isServingBatch && request instanceof RecordMessage.ReadAll) {
+      nextChunks.add(() -> client.server.serve(request, reply));
+    } else {
+      client.later(() -> client.whenRoomFor(request, () -> serve(request, reply)));
+    }
+  }
+
+  private void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    isServingBatch = request instanceof RecordMessage.ReadAll;
+    client.server.serve(request, reply);
+    while (!nextChunks.isEmpty()) {
+      nextChunks.remove().run();
+    }
+    isServingBatch = false;
+  }
+
+  /** Reads the local replica, and then runs {@code asked}, whether or not the read has ended. */
+  void readStale(String key, Consumer<Optional<Versioned>> done, Runnable asked) {
+    client.later(
+        () -> {
+          client.server.readStale(key, done);
+          asked.run();
+        });
+  }
+}

@@ -1,0 +1,35 @@
+package io.kringle.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.kringle.replication.internal.operations.OperationServer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Every kind of request that a node sends to itself takes the way that defers it. */
+final class LocalRequestsTest {
+
+  @Test
+  void onlyLocalRequestsPassesARequestOfThisNodeToItsServer() {
+    JavaClass server =
+        new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("io.kringle.replication")
+            .get(OperationServer.class);
+
+    // A method that serves a request takes the receiver of its reply.
+    assertThat(
+            server.getMethods().stream()
+                .filter(
+                    method ->
+                        method.getRawParameterTypes().stream()
+                            .anyMatch(type -> type.isEquivalentTo(Consumer.class)))
+                .flatMap(method -> method.getAccessesToSelf().stream())
+                .map(access -> access.getOriginOwner().getSimpleName()))
+        .as("UpdateTurns is a part of the server, which continues requests that have arrived")
+        .containsOnly("LocalRequests", "OperationServer", "UpdateTurns");
+  }
+}
