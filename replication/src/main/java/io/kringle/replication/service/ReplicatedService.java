@@ -18,8 +18,8 @@ import java.util.function.Function;
  * handlers. {@code docs/how-to-add.md} has an example.
  *
  * <p>The service owns retries, deduplication, long polls and the eviction of states. An exception
- * or an {@link Error} in any use of a state <em>suspends</em> that one collection: its requests are rejected for a
- * while, and its items stay as they are.
+ * or an {@link Error} in any use of a state <em>suspends</em> that one collection: its requests are
+ * rejected for a while, and its items stay as they are.
  *
  * <p>Call it within a step of the node.
  *

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Sends requests to the collections of one {@link ReplicatedService}, wherever they are led. Call
- * it within a step of the node. Handlers and callbacks run in a later step, also on this node. The kind in a collection's id is
- * replaced with that of the service.
+ * it within a step of the node. Handlers and callbacks run in a later step, also on this node. The
+ * kind in a collection's id is replaced with that of the service.
  *
  * <p>A call is retried with back-off until its timeout: after a lost message or leader, after a
  * handler's {@code UNAVAILABLE}, and while the leader has too many pending changes. Any other

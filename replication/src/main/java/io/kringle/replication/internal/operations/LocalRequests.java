@@ -12,9 +12,9 @@ import java.util.function.Consumer;
  * Carries the requests of this node to its own {@link OperationServer}, as the network does for
  * other nodes. It is the only way there.
  *
- * <p>Invariant: a request is served only after the call of its sender has returned. The
- * sender may be the very service that receives the request, in the middle of a change or while its
- * state is being built.
+ * <p>Invariant: a request is served only after the call of its sender has returned. The sender may
+ * be the very service that receives the request, in the middle of a change or while its state is
+ * being built.
  */
 final class LocalRequests {
   private final OperationClient client;

@@ -29,7 +29,12 @@ public final class CacheLayout {
 
   /** Returns the collection that stores a key. */
   public static Id shardOf(CacheKey key) {
-    return SHARDS.get(Math.floorMod(Id.ofKey(itemOf(key)).low(), CacheKey.SHARDS));
+    return SHARDS.get(numberOf(key));
+  }
+
+  /** Returns the number of the shard that stores a key. */
+  public static int numberOf(CacheKey key) {
+    return Math.floorMod(Id.ofKey(itemOf(key)).low(), CacheKey.SHARDS);
   }
 
   static String entriesOf(String cache) {

@@ -23,7 +23,8 @@ public final class LeaseShards {
 
   private LeaseShards() {}
 
-  static int of(String name) {
+  /** Returns the number of the shard that stores a name. */
+  public static int of(String name) {
     return Math.floorMod(Id.ofKey(name).low(), LeaseFields.SHARDS);
   }
 

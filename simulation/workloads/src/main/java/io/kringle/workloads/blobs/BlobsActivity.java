@@ -5,9 +5,11 @@ import io.kringle.BlobOptions;
 import io.kringle.BlobPage;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.sim.Figure;
+import io.kringle.sim.UsedShards;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
 /**
  * Stores and deletes blobs in a lifecycle simulation, and looks at the nodes' disks. A put must
  * make the copies that it promises, a blob must always have a copy, and it must have two whenever
- * {@code status} says ok. The name of a blob is also its content.
+ * {@code status} says ok. The content of a blob follows from its name.
  */
 public final class BlobsActivity implements Activity {
   private static final Figure FIGURE = Figure.total("blobs", "acknowledged blobs");
@@ -45,6 +47,7 @@ public final class BlobsActivity implements Activity {
 
   private final LifecycleContext context;
   private final Acknowledged blobs;
+  private final UsedShards shards;
   private final Map<String, BlobId> ids = new HashMap<>();
   private final Map<Volume, Disk> disks = new LinkedHashMap<>();
   private final List<Application> nodes = new ArrayList<>();
@@ -64,10 +67,15 @@ public final class BlobsActivity implements Activity {
   private BlobsActivity(LifecycleContext context) {
     this.context = context;
     blobs = new Acknowledged(context, "blobs cannot be read");
+    shards = UsedShards.draw(context, "blobs", Shards.COUNT);
+  }
+
+  private String content(String name) {
+    return shards.name(name, content -> Shards.of(MemoryEngine.manifest(content).id()));
   }
 
   private BlobId id(String name) {
-    return ids.computeIfAbsent(name, content -> MemoryEngine.manifest(content).id());
+    return ids.computeIfAbsent(name, absent -> MemoryEngine.manifest(content(name)).id());
   }
 
   private Disk disk(Application node) {
@@ -103,10 +111,12 @@ public final class BlobsActivity implements Activity {
       blobs.remove(name);
       context.onSuccess(node.kringle().blobs().delete(name), deleted -> {});
     }
-    String name = "blob-" + ++puts;
+    String name = shards.name("blob-" + ++puts, Shards::of);
     long began = context.now();
     context.onSuccess(
-        node.kringle().blobs().put(Path.of(name), BlobOptions.DEFAULT.name(name).copies(COPIES)),
+        node.kringle()
+            .blobs()
+            .put(Path.of(content(name)), BlobOptions.DEFAULT.name(name).copies(COPIES)),
         info -> stored(name, info, began));
   }
 
@@ -157,7 +167,7 @@ public final class BlobsActivity implements Activity {
         blobs.before(backupNanos).stream()
             .filter(name -> !saved.containsKey(id(name).hex()))
             .toList();
-    missing.forEach(name -> read(node, name, () -> saved.put(id(name).hex(), name)));
+    missing.forEach(name -> read(node, name, () -> saved.put(id(name).hex(), content(name))));
     return missing.stream().findFirst().map(name -> "'" + name + "' cannot be read");
   }
 

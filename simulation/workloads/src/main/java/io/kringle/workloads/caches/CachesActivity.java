@@ -3,7 +3,10 @@ package io.kringle.workloads.caches;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCache;
 import io.kringle.KringleException;
+import io.kringle.caches.messages.CacheKey;
+import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.sim.Figure;
+import io.kringle.sim.UsedShards;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
@@ -37,6 +40,7 @@ public final class CachesActivity implements Activity {
 
   private final LifecycleContext context;
   private final Stability stability;
+  private final UsedShards shards;
   private final OpenCalls calls;
   private final LoaderChecker loaders;
   private final SizeChecker sizes;
@@ -51,6 +55,7 @@ public final class CachesActivity implements Activity {
   private CachesActivity(LifecycleContext context) {
     this.context = context;
     stability = new Stability(context);
+    shards = UsedShards.draw(context, "caches", CacheKey.SHARDS);
     calls = new OpenCalls(context);
     loaders = new LoaderChecker(context, stability, calls);
     sizes = new SizeChecker(context, stability, BUDGET, Map.of("bounded", MAX_BYTES));
@@ -114,7 +119,9 @@ public final class CachesActivity implements Activity {
   }
 
   private String key(Subject subject) {
-    return "key " + context.random().between(1, subject.keys());
+    return shards.name(
+        "key " + context.random().between(1, subject.keys()),
+        key -> CacheLayout.numberOf(new CacheKey(subject.name(), key)));
   }
 
   private List<Application> started() {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated client that repeatedly acquires a lease or a pool's resource and holds it for a
@@ -35,6 +36,7 @@ final class LeaseContender {
   private final LeaseChecker checker;
   private final HolderFaults faults;
   private final GuardedWriter writer;
+  private final UnaryOperator<String> names;
   private final BooleanSupplier isStopped;
 
   LeaseContender(
@@ -43,7 +45,9 @@ final class LeaseContender {
       LeaseChecker checker,
       FenceChecker fences,
       HolderFaults faults,
+      UnaryOperator<String> names,
       BooleanSupplier isStopped) {
+    this.names = names;
     this.process = process;
     this.context = context;
     random = context.random();
@@ -72,7 +76,8 @@ final class LeaseContender {
     }
     Optional<String> detached = Optional.of("a client").filter(holder -> random.chance(0.25));
     LeaseSpec spec =
-        new LeaseSpec(name, name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
+        new LeaseSpec(
+            names.apply(name), name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
     checker.acquire(
         process, checker.requested(spec), belief -> belief.ifPresentOrElse(this::hold, this::rest));
   }

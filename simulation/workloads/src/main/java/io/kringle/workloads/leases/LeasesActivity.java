@@ -1,6 +1,9 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.Lease;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.protocol.LeaseShards;
+import io.kringle.sim.UsedShards;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
@@ -9,13 +12,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Competes for leases in a lifecycle simulation. No lease may have two holders, its tokens must
  * rise even across a restore, and it must be available at the end.
  */
 public final class LeasesActivity implements Activity {
-  private static final List<String> NAMES = List.of("north", "south", "west");
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration MIN_HOLD = Duration.ofSeconds(1);
@@ -25,7 +28,8 @@ public final class LeasesActivity implements Activity {
 
   private final LifecycleContext context;
   private final LeaseChecker checker;
-  private final Set<String> ungranted = new LinkedHashSet<>(NAMES);
+  private final List<String> names;
+  private final Set<String> ungranted;
 
   private record Held(Application node, Lease lease) implements LeaseChecker.Holder {
     @Override
@@ -47,6 +51,10 @@ public final class LeasesActivity implements Activity {
   private LeasesActivity(LifecycleContext context) {
     this.context = context;
     checker = new LeaseChecker(context, false);
+    UsedShards shards = UsedShards.draw(context, "leases", LeaseFields.SHARDS);
+    names =
+        Stream.of("north", "south", "west").map(it -> shards.name(it, LeaseShards::of)).toList();
+    ungranted = new LinkedHashSet<>(names);
   }
 
   @Override
@@ -54,7 +62,7 @@ public final class LeasesActivity implements Activity {
     if (context.random().chance(0.3)) {
       acquire(
           node,
-          context.random().pick(NAMES),
+          context.random().pick(names),
           context.random().between(MIN_HOLD, MAX_HOLD),
           () -> {});
     }

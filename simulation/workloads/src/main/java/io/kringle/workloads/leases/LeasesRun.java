@@ -1,10 +1,13 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.leases.LeasesConfig;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.node.config.StackConfig;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.UsedShards;
 import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs one simulation of leases under faults, determined by a random seed.
@@ -55,6 +59,7 @@ public final class LeasesRun {
   private final SimulatedCluster<StackNode> ring;
   private final LeaseChecker checker;
   private final FenceChecker fences;
+  private final UnaryOperator<String> names;
   private final ReclaimCheck orphans;
   private final SingletonCheck singletons;
 
@@ -74,7 +79,9 @@ public final class LeasesRun {
     ring = harness.ring();
     checker = new LeaseChecker(context, config.faults().isEmpty());
     fences = new FenceChecker(context);
-    orphans = new ReclaimCheck(context, ring, checker);
+    UsedShards shards = UsedShards.draw(context, "leases", LeaseFields.SHARDS);
+    names = stem -> shards.name(stem, LeaseShards::of);
+    orphans = new ReclaimCheck(context, ring, checker, names);
     singletons = new SingletonCheck(context, ring, checker);
   }
 
@@ -110,7 +117,8 @@ public final class LeasesRun {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.runningNode();
       if (!node.equals(contending.put(process.number(), node))) {
-        new LeaseContender(process, context, checker, fences, faults, ring::haveFaultsEnded).rest();
+        new LeaseContender(process, context, checker, fences, faults, names, ring::haveFaultsEnded)
+            .rest();
         singletons.offer(process);
       }
     }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -32,12 +33,11 @@ final class ReclaimCheck {
   private static final Duration GRACE = Duration.ofSeconds(2);
   private static final Duration MAX_WAIT = TTL.multipliedBy(3);
   private static final Duration JOIN_INTERVAL = Duration.ofSeconds(6);
-  private static final List<String> NAMES =
-      IntStream.range(0, 6).mapToObj(number -> "orphan " + number).toList();
 
   private final RunContext context;
   private final SimulatedCluster<StackNode> ring;
   private final LeaseChecker checker;
+  private final List<String> names;
   private final List<Belief> holders = new ArrayList<>();
 
   /** Whether the node of each unfinished attempt to acquire is still running. */
@@ -45,7 +45,12 @@ final class ReclaimCheck {
 
   private final Set<String> readable = new LinkedHashSet<>();
 
-  ReclaimCheck(RunContext context, SimulatedCluster<StackNode> ring, LeaseChecker checker) {
+  ReclaimCheck(
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      LeaseChecker checker,
+      UnaryOperator<String> naming) {
+    names = IntStream.range(0, 6).mapToObj(number -> naming.apply("orphan " + number)).toList();
     this.context = context;
     this.ring = ring;
     this.checker = checker;
@@ -54,7 +59,7 @@ final class ReclaimCheck {
   /** Lets random nodes acquire those leases that are free. */
   void acquireAll() {
     if (!ring.awake().isEmpty()) {
-      NAMES.forEach(
+      names.forEach(
           name -> acquire(context.random().pick(ring.awake()), name, Duration.ZERO, holders::add));
     }
   }
@@ -84,7 +89,7 @@ final class ReclaimCheck {
 
   void killHalf() {
     holders.stream()
-        .filter(holder -> NAMES.indexOf(holder.lease.spec().name()) % 2 == 0)
+        .filter(holder -> names.indexOf(holder.lease.spec().name()) % 2 == 0)
         .forEach(Belief::end);
   }
 
@@ -93,7 +98,7 @@ final class ReclaimCheck {
     if (unfinished.values().stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       return Optional.of("an attempt to acquire a lease has not completed");
     }
-    List<String> unread = NAMES.stream().filter(name -> !readable.contains(name)).toList();
+    List<String> unread = names.stream().filter(name -> !readable.contains(name)).toList();
     for (String name : unread) {
       LeaseMessage.ListNames query =
           new LeaseMessage.ListNames(LeaseMessage.Kind.LEASE, name, "", 1);
@@ -117,15 +122,15 @@ final class ReclaimCheck {
     // Two nodes wait, as a node may still restart to replace an outdated disk.
     for (SimulatedProcess<StackNode> process :
         context.random().some(ring.awake().stream().filter(p -> !p.isLeaving()).toList(), 2)) {
-      for (String name : NAMES) {
+      for (String name : names) {
         acquire(process, name, MAX_WAIT, next -> grantedAt.putIfAbsent(name, context.now()));
       }
     }
     for (int i = 1; i <= 3; i++) {
       context.after(JOIN_INTERVAL.multipliedBy(i), ring::add);
     }
-    context.simulation().runUntil(() -> grantedAt.size() == NAMES.size(), MAX_WAIT);
-    for (String name : NAMES) {
+    context.simulation().runUntil(() -> grantedAt.size() == names.size(), MAX_WAIT);
+    for (String name : names) {
       long waited = grantedAt.getOrDefault(name, context.now()) - healed;
       Duration late = Duration.ofNanos(waited).minus(TTL);
       context.count(LeaseChecker.RECLAIMED);
