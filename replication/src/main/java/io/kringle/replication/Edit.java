@@ -72,8 +72,8 @@ public sealed interface Edit {
   }
 
   /**
-   * Acts on the intent of a transaction, and has no effect if the record lacks it. The outcome is
-   * {@link WriteOutcome.Settled}.
+   * Acts on the intent of a transaction, and has no effect if the record lacks it or the step is
+   * out of order. The outcome is {@link WriteOutcome.Settled}.
    */
   record Settle(long transaction, Step step) implements Edit {
     /** The action to take on the intent. */
@@ -82,7 +82,10 @@ public sealed interface Edit {
       COMMIT,
       /** Removes the intent, unless it is marked as committed. */
       ABORT,
-      /** Applies the staged write, and removes the intent. */
+      /**
+       * Applies the staged write, and removes the intent. A primary with other keys must be marked
+       * as committed.
+       */
       APPLY
     }
   }

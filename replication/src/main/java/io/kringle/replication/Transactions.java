@@ -25,6 +25,9 @@ public interface Transactions {
   /** A leader aborts a transaction that is undecided this long after it has prepared a key. */
   Duration INTENT_TIMEOUT = Duration.ofSeconds(3);
 
+  /** The age from which an intent is reported. It allows for a recovery during an election. */
+  Duration INTENT_STUCK_AFTER = Duration.ofSeconds(15);
+
   /**
    * Reads a record once it has no intent.
    *
@@ -65,6 +68,19 @@ public interface Transactions {
   long recovered();
 
   /**
+   * Returns the keys that have had an intent for {@link #INTENT_STUCK_AFTER}, oldest first, in the
+   * arcs that this node leads.
+   */
+  List<StuckIntent> stuckIntents();
+
+  /**
+   * An intent that its recovery has not removed.
+   *
+   * @param age the time since this node first saw the intent
+   */
+  record StuckIntent(String key, Duration age) {}
+
+  /**
    * A record as a transaction has read it.
    *
    * @param index the applied index of the arc at the read
@@ -78,14 +94,16 @@ public interface Transactions {
    * @param id positive, and the same for all attempts of a transaction
    * @param ticket from {@link #nextTicket}, and the same for all attempts; a lower one is older
    * @param millis how long the turn lasts at most; up to {@link #MAX_MILLIS}
+   * @param isOverdue whether the transaction has waited for as long as the longest turn, and so
+   *     goes before all that have not. A client needs the role {@code write} for this
    */
-  record Turn(long id, long ticket, long millis) {
+  record Turn(long id, long ticket, long millis, boolean isOverdue) {
     /** Limits the time for which a dead transaction delays others. */
     public static final long MAX_MILLIS = 3_000;
 
     /** Orders transactions alike at every leader, so that none waits for another in a cycle. */
     public static final Comparator<Turn> OLDEST_FIRST =
-        Comparator.comparingLong(Turn::ticket).thenComparingLong(Turn::id);
+        Comparator.comparing(Turn::isOverdue, Comparator.reverseOrder()).thenComparingLong(Turn::ticket).thenComparingLong(Turn::id);
 
     public Turn {
       Ranges.atLeast("the id of a turn", 1, id);

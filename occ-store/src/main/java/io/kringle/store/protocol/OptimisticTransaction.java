@@ -38,6 +38,12 @@ final class OptimisticTransaction<T> {
   /** Each attempt's turn is this much longer, beyond twice the time that the one before needed. */
   private static final Duration TURN_STEP = Duration.ofMillis(100);
 
+  /**
+   * A transaction is {@linkplain Turn#isOverdue overdue} this long after its first conflict, or
+   * after half of its attempts.
+   */
+  private static final Duration PATIENCE = Duration.ofMillis(Turn.MAX_MILLIS);
+
   private final Store store;
   private final Transactions records;
   private final TransactionLoad load;
@@ -52,6 +58,7 @@ final class OptimisticTransaction<T> {
   private long turnId;
   private long ticket;
   private long turnMillis;
+  private long firstConflictAt;
   private int attempts;
 
   OptimisticTransaction(Store store, TransactionBody<T> body, Consumer<Result<Committed<T>>> done) {
@@ -82,7 +89,8 @@ final class OptimisticTransaction<T> {
 
     void takeTurns() {
       ticket = ticket == 0 ? records.nextTicket() : ticket;
-      Turn turn = new Turn(turnId, ticket, turnMillis);
+      boolean isLate = since(firstConflictAt).compareTo(PATIENCE) >= 0 || attempts >= MAX_ATTEMPTS / 2;
+      Turn turn = new Turn(turnId, ticket, turnMillis, isLate && load.mayWrite);
       fetch(
           List.copyOf(turns),
           Optional.of(turn),
@@ -132,14 +140,19 @@ final class OptimisticTransaction<T> {
         answered.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended"));
         return;
       }
-      // Many older transactions may be in line for a turn.
-      Duration limit = turn.isPresent() ? timeLimit() : store.timeout;
+      Duration limit = turn.map(OptimisticTransaction.this::waitFor).orElse(store.timeout);
+      long askedAt = store.world.now();
       Callbacks.<String, Result<Observation>>gather(
           keys,
           (key, read) ->
               records.read(key, turn, limit, result -> read.accept(result.then(this::counted))),
           results -> {
             Result<List<Observation>> all = Result.all(results);
+            if (!all.isOk() && turn.isPresent() && !hasEnded && since(askedAt).compareTo(limit) >= 0) {
+              close();
+              new Attempt().takeTurns();
+              return;
+            }
             all.proceed(this::end, found -> found.forEach(each -> into.put(each.key(), each)));
             answered.accept(
                 all.then(
@@ -194,7 +207,7 @@ final class OptimisticTransaction<T> {
       Consumer<Optional<List<Written>>> onOutcome =
           outcomes ->
               outcomes.ifPresentOrElse(
-                  written -> committed(decision, written), () -> conflicted(keys));
+                  written -> committed(decision, written), () -> conflicted(decision, keys));
       records.commit(
           List.copyOf(reads.values()),
           decision.writes(),
@@ -213,8 +226,10 @@ final class OptimisticTransaction<T> {
       end(decision.result().map(result -> new Committed<>(result, byKey)));
     }
 
-    private void conflicted(Set<String> keys) {
+    private void conflicted(Decision<T> decision, Set<String> keys) {
       load.conflicts++;
+      load.mayWrite |= !decision.writes().isEmpty();
+      firstConflictAt = attempts == 1 ? store.world.now() : firstConflictAt;
       if (attempts == MAX_ATTEMPTS) {
         String reason =
             "retries exhausted: %d attempts of the transaction conflicted with other writes";
@@ -259,6 +274,16 @@ final class OptimisticTransaction<T> {
         done.accept(result);
       }
     }
+  }
+
+  /** Returns the time after which a request for a turn is replaced by one that may be overdue. */
+  private Duration waitFor(Turn turn) {
+    if (turn.isOverdue()) {
+      // Many older transactions may be in line.
+      return timeLimit();
+    }
+    Duration left = PATIENCE.minus(since(firstConflictAt));
+    return left.compareTo(Duration.ZERO) > 0 ? left : PATIENCE;
   }
 
   private void leaveQueues() {

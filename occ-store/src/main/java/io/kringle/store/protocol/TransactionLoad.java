@@ -13,6 +13,9 @@ public final class TransactionLoad {
   long commits;
   long conflicts;
 
+  /** Whether a write of this node has conflicted, which shows that its token permits writes. */
+  boolean mayWrite;
+
   /** Returns the number of transactions that have been committed. */
   public long commits() {
     return commits;

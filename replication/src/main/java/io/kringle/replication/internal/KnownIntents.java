@@ -1,5 +1,6 @@
 package io.kringle.replication.internal;
 
+import java.time.Duration;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.messages.stored.Intent;
@@ -53,6 +54,12 @@ public final class KnownIntents {
   /** Returns a copy of the keys, oldest first. */
   public List<String> keys() {
     return List.copyOf(sightings.keySet());
+  }
+
+  /** Returns for how long this node has known the intent of a key. */
+  public Duration age(String key) {
+    Sighting known = sightings.get(key);
+    return known == null ? Duration.ZERO : Duration.ofNanos(world.now() - known.seenAt());
   }
 
   /**

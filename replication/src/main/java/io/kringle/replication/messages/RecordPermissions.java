@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.Transactions;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
 
@@ -33,7 +34,7 @@ final class RecordPermissions {
         .allowFromClients(HintMessage.Subscribe.class, RecordPermissions::subscribe)
         .allowFromClients(HintMessage.Survey.class, survey -> read(survey.prefix()))
         .allowFromClients(ScanRequest.class, RecordPermissions::scan)
-        .allowFromClients(TransactionMessage.Observe.class, observe -> read(observe.key()))
+        .allowFromClients(TransactionMessage.Observe.class, RecordPermissions::observe)
         .allowFromClients(TransactionMessage.Validate.class, validate -> read(validate.key()))
         .allowFromClients(WriteRequest.class, RecordPermissions::write)
         .allowFromClients(
@@ -44,6 +45,14 @@ final class RecordPermissions {
   private static Requirement read(String keyOrPrefix) {
     Requirement permitted = Requirement.key(keyOrPrefix, READ);
     return sender -> sender.grant().equals(Grant.OPEN) ? Optional.empty() : permitted.check(sender);
+  }
+
+  /** A reader chooses its own ticket, so a writer needs a claim that no reader can make. */
+  private static Requirement observe(TransactionMessage.Observe request) {
+    Requirement read = read(request.key());
+    return request.turn().filter(Transactions.Turn::isOverdue).isPresent()
+        ? read.and(Requirement.role(WRITE))
+        : read;
   }
 
   /** Hints reveal keys, and a client takes no part in the tree. */

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.Transactions.Turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Names;
@@ -98,6 +99,15 @@ final class RecordPermissionsTest {
   void aWriterMayListKeys() {
     assertThat(permits(WRITER, scan("app/", true, false))).isTrue();
     assertThat(permits(WRITER, scan("", true, false))).isFalse();
+  }
+
+  @Test
+  void onlyAWriterClaimsToBeOverdue() {
+    Message usual = new TransactionMessage.Observe("app/a", Optional.of(new Turn(1, 0, 1, false)));
+    Message overdue = new TransactionMessage.Observe("app/a", Optional.of(new Turn(1, 0, 1, true)));
+    assertThat(permits(READER, usual)).isTrue();
+    assertThat(List.of(READER, WRITER)).noneMatch(grant -> permits(grant, overdue));
+    assertThat(permits(grant(Role.READ, Role.WRITE), overdue)).isTrue();
   }
 
   @Test

@@ -1,5 +1,9 @@
 package io.kringle.replication.protocol;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.kringle.common.Ranges;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
@@ -326,20 +330,97 @@ final class IntentsTest {
 
   @Test
   void turnDelaysWritesAndYoungerTransactionsUntilAnOlderOneTakesIt() {
-    observe("b", Optional.of(new Turn(1, 50, Turn.MAX_MILLIS)));
+    observe("b", Optional.of(new Turn(1, 50, Turn.MAX_MILLIS, false)));
     Cluster.Answer<WriteOutcome> write = cluster.node(1).write(put("b", "plain"), Cluster.TIMEOUT);
     Cluster.Answer<Observation> younger = new Cluster.Answer<>();
-    Optional<Turn> young = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS));
+    Optional<Turn> young = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS, false));
     node().later(Duration.ZERO, () -> transactions().read("b", young, Cluster.TIMEOUT, younger));
     assertThat(value(prepare(ID, put("b", "new"), "a"))).isEqualTo(new WriteOutcome.Contended());
     cluster.run(Duration.ofMillis(100));
     assertThat(write.isReachable()).isFalse();
 
-    Observation older = observe("b", Optional.of(new Turn(3, 10, 1_000)));
+    Observation older = observe("b", Optional.of(new Turn(3, 10, 1_000, false)));
 
     assertThat(older.record().value()).contains(Bytes.utf8("plain"));
     assertThat(younger.isReachable()).isFalse();
     cluster.run(Duration.ofMillis(1_500));
     assertThat(younger.get().isOk()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void writeWaitsForOneTurnHoweverOftenItIsRenewedOrPassedOn(boolean isRenewed) {
+    Optional<Turn> first = Optional.of(new Turn(100, 0, Turn.MAX_MILLIS, false));
+    observe("b", first);
+    Cluster.Answer<WriteOutcome> write = cluster.node(1).write(put("b", "plain"), Cluster.TIMEOUT);
+
+    // The leader has returned the write by then, and its sender is about to retry.
+    cluster.run(Duration.ofMillis(405));
+    observe("b", isRenewed ? first : Optional.of(new Turn(99, 0, Turn.MAX_MILLIS, false)));
+    cluster.run(MOMENT);
+
+    assertThat(write.isReachable()).isTrue();
+    assertThat(stale("b")).isEqualTo("plain");
+  }
+
+  @Test
+  void overdueTransactionTakesTheTurnFromTheOldest() {
+    observe("b", Optional.of(new Turn(1, 0, Turn.MAX_MILLIS, false)));
+    Cluster.Answer<Observation> overdue = new Cluster.Answer<>();
+    Optional<Turn> turn = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS, true));
+
+    node().later(Duration.ZERO, () -> transactions().read("b", turn, Cluster.TIMEOUT, overdue));
+    cluster.run(MOMENT);
+
+    assertThat(overdue.isReachable()).isTrue();
+  }
+
+  @Test
+  void highestTicketDoesNotUseUpTheTickets() {
+    observe("b", Optional.of(new Turn(1, Ranges.MAX_NUMBER, 1, false)));
+
+    assertThat(transactions().nextTicket()).isLessThan(transactions().nextTicket());
+  }
+
+  @Test
+  void onlyThePrimaryIsCommitted() {
+    prepareBoth("b");
+
+    assertThat(settle("b", Step.COMMIT)).isFalse();
+
+    cluster.run(BOUND);
+    assertThat(List.of(text(node().get("a")), text(node().get("b")))).containsOnly("old");
+  }
+
+  @Test
+  void primaryIsAppliedOnlyAfterItsCommit() {
+    prepareBoth("b");
+
+    assertThat(settle("a", Step.APPLY)).isFalse();
+
+    cluster.run(BOUND);
+    assertThat(List.of(text(node().get("a")), text(node().get("b")))).containsOnly("old");
+  }
+
+  /** Two keys, each its own primary or that of the other, get any two steps. */
+  @Test
+  void noStepsLeaveAKeyLocked() {
+    List<String> keys = new ArrayList<>();
+    for (int roles = 0; roles < 4; roles++) {
+      for (Step first : Step.values()) {
+        for (Step second : Step.values()) {
+          String x = "x" + keys.size();
+          String y = "y" + keys.size();
+          prepare(ID, put(x, "new"), roles % 2 == 0 ? x : y, y);
+          prepare(ID, put(y, "new"), roles / 2 == 0 ? x : y, x);
+          settle(x, first);
+          settle(y, second);
+          keys.addAll(List.of(x, y));
+        }
+      }
+    }
+    cluster.run(BOUND);
+
+    assertThat(keys).allMatch(key -> node().get(key).isOk());
   }
 }

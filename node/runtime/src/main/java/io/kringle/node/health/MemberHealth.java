@@ -1,5 +1,6 @@
 package io.kringle.node.health;
 
+import io.kringle.replication.Transactions;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
@@ -85,6 +86,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     checkRisks(report);
     lostRedundancy().forEach(report::warning);
     checkSpace(replication.stats().space(), report);
+    checkIntents(report);
     ring.otherRings().forEach(report::problem);
     ring.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
     replication.collections().memory().warning().ifPresent(report::action);
@@ -216,6 +218,20 @@ public final class MemberHealth extends HealthCheck implements RingListener {
       report.warning(
           "keys have %d replicas, but kringle.replicas is %d: add nodes"
               .formatted(fewest, replicas));
+    }
+  }
+
+  /** Not a reason to be unready: the cause lies in another arc. */
+  private void checkIntents(HealthReport report) {
+    List<Transactions.StuckIntent> stuck = replication.records().transactions().stuckIntents();
+    for (Transactions.StuckIntent intent : stuck.subList(0, Math.min(NAMED, stuck.size()))) {
+      report.problem(
+          ("an unfinished transaction has locked the key '%s' for %d s; it ends when the arcs of all"
+                  + " its keys are available")
+              .formatted(intent.key(), intent.age().toSeconds()));
+    }
+    if (stuck.size() > NAMED) {
+      report.problem("unfinished transactions have locked %d more keys".formatted(stuck.size() - NAMED));
     }
   }
 

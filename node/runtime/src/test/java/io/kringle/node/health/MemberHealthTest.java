@@ -1,5 +1,9 @@
 package io.kringle.node.health;
 
+import java.util.stream.IntStream;
+import io.kringle.ring.Id;
+import io.kringle.replication.Write;
+import io.kringle.replication.Edit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Health;
@@ -47,6 +51,29 @@ final class MemberHealthTest {
   void fewerReplicasThanConfiguredAreAWarning() {
     assertThat(health(new VirtualRing(3, Map.of("replicas", 5)), 0).warnings())
         .containsExactly("keys have 3 replicas, but kringle.replicas is 5: add nodes");
+  }
+
+  @Test
+  void anOldIntentIsAProblemThatNamesItsKey() {
+    VirtualRing ring = new VirtualRing(3, Map.of("replicas", 1));
+    String locked = keyOf(ring, 0);
+    Edit prepare = new Edit.Prepare(1, keyOf(ring, 2), List.of(), false);
+    ring.crash(2);
+    ring.stack(0).records().write(Write.of(locked, prepare), VirtualRing.LIMIT, written -> {});
+
+    ring.run(10);
+    assertThat(health(ring, 0).problems()).noneMatch(line -> line.contains(locked));
+    ring.run(10);
+    assertThat(health(ring, 0).problems())
+        .anyMatch(line -> line.matches(".* has locked the key '" + locked + "' for \\d+ s; .*"));
+  }
+
+  private static String keyOf(VirtualRing ring, int node) {
+    return IntStream.range(0, 1_000)
+        .mapToObj(number -> "key " + number)
+        .filter(key -> ring.stack(node).ring().owns(Id.ofKey(key)))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

@@ -267,8 +267,7 @@ public final class RecordService {
     boolean hasTurn = request.turn().isPresent();
     request
         .turn()
-        .ifPresent(
-            turn -> replica.node.lastTicket = Math.max(replica.node.lastTicket, turn.ticket()));
+        .ifPresent(turn -> replica.node.lastTicket = TransactionTurns.lastTicket(replica.node.lastTicket, turn));
     ReadQueue.Read read = unlessRestoring(reply -> reader.observe(id, key, until, hasTurn, reply));
     Runnable start =
         hasTurn

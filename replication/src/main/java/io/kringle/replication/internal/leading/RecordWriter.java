@@ -56,9 +56,6 @@ final class RecordWriter {
     private final Consumer<ClientMessage.Reply> done;
     private final long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
 
-    /** A write waits for only one turn, or a series of transactions could starve it. */
-    private boolean hasWaitedForTurn;
-
     Pending(Id id, WriteRequest request, Consumer<ClientMessage.Reply> done) {
       this.id = id;
       this.request = request;
@@ -79,19 +76,21 @@ final class RecordWriter {
         }
       } else if (request.write().is(Edit.Attach.class) && pause.isActive()) {
         done.accept(new ClientMessage.Locked());
-      } else if (hasWaitedForTurn || !turns.isTakenByOther(key, request.turn())) {
+      } else if (request.write().is(Edit.Prepare.class) && turns.isTakenByOther(key, request.turn())) {
+        contended();
+      } else if (turns.delays(request)) {
+        turns.hold(key, request.bytes(), until, this::start, done);
+      } else {
         proposals.write(id, request, this);
         turns.release(key, request.turn());
-      } else if (request.write().is(Edit.Prepare.class)) {
-        contended();
-      } else {
-        hasWaitedForTurn = true;
-        turns.hold(key, request.bytes(), until, this::start, done);
       }
     }
 
     @Override
     public void accept(ClientMessage.Reply reply) {
+      if (reply instanceof RecordMessage.WriteReply) {
+        turns.forget(request);
+      }
       if (!(reply instanceof ClientMessage.Locked)) {
         done.accept(reply);
         return;

@@ -1,5 +1,8 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.replication.messages.RecordMessage.WriteRequest;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions.Turn;
 import io.kringle.replication.messages.ClientMessage;
@@ -18,12 +21,18 @@ import java.util.function.Consumer;
  * other transactions fail and plain writes wait, so that small writers cannot starve a large one.
  *
  * <p>An older transaction takes the turn from a younger one, and a younger one waits, so there is
- * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends, the plain
- * writes go first. Turns only delay or reject requests, so correctness does not depend on them.
+ * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends or is
+ * renewed, the plain writes go first. Turns only delay or reject requests, so correctness does not depend on them.
  */
 final class TransactionTurns {
   /** Limits the keys to 8 MiB. Beyond this number, a transaction proceeds without a turn. */
   private static final int MAX_TURNS = 8_192;
+
+  /** Beyond this number, the write that has waited longest may have to wait for another turn. */
+  private static final int MAX_DELAYED_WRITES = 8_192;
+
+  /** The most by which one request raises the tickets, so that no client can use them up. */
+  private static final long MAX_TICKET_STEP = 1 << 16;
 
   private final World world;
   private final Map<String, Granted> turns = new LinkedHashMap<>();
@@ -33,7 +42,12 @@ final class TransactionTurns {
   /** While a turn is passed on: the requests that compete for the next one. */
   private final Map<String, List<Request>> contests = new HashMap<>();
 
-  private record Granted(Turn turn, Timer timeout) {}
+  /** The number of the turn that each write has first met. It outlasts the write's attempts. */
+  private final Map<OpId, Long> delayed = new BoundedMap<>(MAX_DELAYED_WRITES);
+
+  private long grants;
+
+  private record Granted(Turn turn, long number, Timer timeout) {}
 
   private record Request(
       Turn turn, long until, Runnable granted, Consumer<ClientMessage.Reply> done) {}
@@ -42,6 +56,11 @@ final class TransactionTurns {
     this.world = world;
     this.writes = new HeldRequests(world);
     this.transactions = new HeldRequests(world);
+  }
+
+  /** Returns the highest ticket that a leader knows after a request for a turn. */
+  static long lastTicket(long known, Turn turn) {
+    return Math.max(known, Math.min(turn.ticket(), known + MAX_TICKET_STEP));
   }
 
   /** Runs {@code granted} when the turn begins, or else replies by the time {@code until}. */
@@ -57,12 +76,12 @@ final class TransactionTurns {
       contest.add(request);
     } else if (current == null || current.turn().id() == request.turn().id()) {
       grant(key, request);
+    } else if (request.turn().precedes(current.turn())) {
+      // It is not held first, because younger requests may have filled the queue.
+      passOn(key, List.of(request));
     } else {
       transactions.hold(
           key, key.length(), request.until(), () -> acquire(key, request), request.done());
-      if (request.turn().precedes(current.turn())) {
-        passOn(key);
-      }
     }
   }
 
@@ -70,8 +89,9 @@ final class TransactionTurns {
     remove(key);
     if (turns.size() < MAX_TURNS) {
       Timer timeout = world.after(Duration.ofMillis(request.turn().millis()), () -> passOn(key));
-      turns.put(key, new Granted(request.turn(), timeout));
+      turns.put(key, new Granted(request.turn(), ++grants, timeout));
     }
+    writes.release(key);
     request.granted().run();
   }
 
@@ -79,6 +99,24 @@ final class TransactionTurns {
   boolean isTakenByOther(String key, long turn) {
     Granted current = turns.isEmpty() ? null : turns.get(key);
     return current != null && current.turn().id() != turn;
+  }
+
+  /**
+   * Whether a plain write must wait for the turn at its key. It waits only for the first that it
+   * meets, however often it is sent.
+   */
+  boolean delays(WriteRequest write) {
+    Granted current = turns.isEmpty() ? null : turns.get(write.key());
+    return current != null
+        && current.turn().id() != write.turn()
+        && delayed.computeIfAbsent(write.op(), first -> current.number()) == current.number();
+  }
+
+  /** Forgets a write that has been decided. */
+  void forget(WriteRequest write) {
+    if (!delayed.isEmpty()) {
+      delayed.remove(write.op());
+    }
   }
 
   /** Holds a plain write until the current turn ends. */
@@ -95,8 +133,12 @@ final class TransactionTurns {
   }
 
   private void passOn(String key) {
+    passOn(key, List.of());
+  }
+
+  private void passOn(String key, List<Request> newcomers) {
     remove(key);
-    List<Request> contest = new ArrayList<>();
+    List<Request> contest = new ArrayList<>(newcomers);
     contests.put(key, contest);
     transactions.release(key);
     writes.release(key);

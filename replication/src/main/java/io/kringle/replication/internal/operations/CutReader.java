@@ -128,6 +128,7 @@ final class CutReader {
             new Row(
                 row.key(),
                 state.settled(
+                    row.key(),
                     new Edit.Settle(
                         intent.transaction(),
                         isCommitted ? Edit.Settle.Step.APPLY : Edit.Settle.Step.ABORT),

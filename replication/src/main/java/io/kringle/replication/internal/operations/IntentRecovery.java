@@ -1,5 +1,7 @@
 package io.kringle.replication.internal.operations;
 
+import java.util.ArrayList;
+import java.time.Duration;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit.Settle.Step;
 import io.kringle.replication.Reads;
@@ -39,6 +41,18 @@ final class IntentRecovery {
 
   long recovered() {
     return recovered;
+  }
+
+  List<Transactions.StuckIntent> stuck() {
+    List<Transactions.StuckIntent> stuck = new ArrayList<>();
+    for (String key : node.intents.keys()) {
+      Duration age = node.intents.age(key);
+      if (age.compareTo(Transactions.INTENT_STUCK_AFTER) >= 0
+          && leading(Id.ofKey(key)).isPresent()) {
+        stuck.add(new Transactions.StuckIntent(key, age));
+      }
+    }
+    return stuck;
   }
 
   void check() {

@@ -183,4 +183,9 @@ public final class RingTransactions implements Transactions {
   public long recovered() {
     return recovery.recovered();
   }
+
+  @Override
+  public List<StuckIntent> stuckIntents() {
+    return recovery.stuck();
+  }
 }

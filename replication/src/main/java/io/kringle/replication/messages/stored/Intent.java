@@ -42,6 +42,19 @@ public record Intent(
         prepare.transaction(), prepare.primary(), prepare.others(), time, version, staged, false);
   }
 
+  /**
+   * Whether a step is in order at the record with this key. Only a primary holds a decision, which
+   * is final, and it is applied after its commit, unless no other key depends on it.
+   */
+  boolean permits(Edit.Settle.Step step, String key) {
+    boolean isPrimary = primary.equals(key);
+    return switch (step) {
+      case COMMIT -> isPrimary;
+      case ABORT -> !isCommitted;
+      case APPLY -> !isPrimary || isCommitted || others.isEmpty();
+    };
+  }
+
   Intent committed() {
     return new Intent(transaction, primary, others, time, version, write, true);
   }

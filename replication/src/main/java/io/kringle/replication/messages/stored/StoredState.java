@@ -170,7 +170,11 @@ public record StoredState(
     if (write.edit().orElse(null) instanceof Edit.Settle settle) {
       return new WriteOutcome.Settled(
           intentOf(settle.transaction())
-              .filter(own -> own.isCommitted() || settle.step() != Edit.Settle.Step.ABORT)
+              .filter(
+                  own ->
+                      settle.step() == Edit.Settle.Step.ABORT
+                          ? own.isCommitted()
+                          : own.permits(settle.step(), write.key()))
               .isPresent());
     }
     if (write.token() > 0 && write.token() < fence) {
@@ -248,7 +252,7 @@ public record StoredState(
     }
     Edit edit = write.edit().orElse(null);
     if (edit instanceof Edit.Settle settle) {
-      return touched.settled(settle, put.time());
+      return touched.settled(write.key(), settle, put.time());
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return touched;
@@ -277,16 +281,16 @@ public record StoredState(
     return intent.filter(each -> each.transaction() == transaction);
   }
 
-  /** Returns the state after a step of a transaction, at the arc's time {@code now}. */
-  public StoredState settled(Edit.Settle settle, long now) {
+  /** Returns the state of a key after a step, if that is in order, at the arc's time. */
+  public StoredState settled(String key, Edit.Settle settle, long now) {
     Intent own = intentOf(settle.transaction()).orElse(null);
-    if (own == null) {
+    if (own == null || !own.permits(settle.step(), key)) {
       return this;
     }
     StoredState free = with(Optional.empty());
     return switch (settle.step()) {
       case COMMIT -> with(Optional.of(own.committed()));
-      case ABORT -> own.isCommitted() ? this : free;
+      case ABORT -> free;
       case APPLY -> own.write().map(write -> free.written(write, own.version(), now)).orElse(free);
     };
   }

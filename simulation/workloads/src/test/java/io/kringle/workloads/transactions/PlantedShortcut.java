@@ -1,5 +1,9 @@
 package io.kringle.workloads.transactions;
 
+import io.kringle.replication.messages.RecordMessage.WriteAllReply;
+import io.kringle.replication.messages.RecordMessage.WriteAll;
+import io.kringle.replication.messages.stored.OpId;
+import java.util.List;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Write;
@@ -157,9 +161,13 @@ enum PlantedShortcut {
         committed.add(settle.transaction());
         WriteRequest commit = (WriteRequest) request.message;
         Edit apply = new Edit.Settle(settle.transaction(), Edit.Settle.Step.APPLY);
+        OpId op = new OpId(settle.transaction(), 0);
+        // A leader applies a primary only after its commit.
         request.sendInstead(
-            new WriteRequest(
-                commit.op(), Write.of(commit.key(), apply), commit.born(), commit.endedBefore()));
+            new WriteAll(
+                List.of(
+                    commit, new WriteRequest(op, Write.of(commit.key(), apply), commit.born(), 0))),
+            reply -> reply instanceof WriteAllReply both ? both.each().get(0) : reply);
       } else if (committed.contains(settle.transaction())) {
         request.answer(LOCKED);
       } else {

@@ -90,7 +90,10 @@ abstract class Tampering implements WorldFilter {
       send();
     }
 
-    void sendInstead(Message other) {
+    /** Sends another request, whose reply is changed into one to this. */
+    void sendInstead(Message other, UnaryOperator<Message> ofReply) {
+      change = ofReply;
+      requests.put(new RequestId(client, hop.request()), this);
       world.send(
           leader,
           new Hop(
