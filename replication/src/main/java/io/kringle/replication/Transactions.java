@@ -103,7 +103,9 @@ public interface Transactions {
 
     /** Orders transactions alike at every leader, so that none waits for another in a cycle. */
     public static final Comparator<Turn> OLDEST_FIRST =
-        Comparator.comparing(Turn::isOverdue, Comparator.reverseOrder()).thenComparingLong(Turn::ticket).thenComparingLong(Turn::id);
+        Comparator.comparing(Turn::isOverdue, Comparator.reverseOrder())
+            .thenComparingLong(Turn::ticket)
+            .thenComparingLong(Turn::id);
 
     public Turn {
       Ranges.atLeast("the id of a turn", 1, id);

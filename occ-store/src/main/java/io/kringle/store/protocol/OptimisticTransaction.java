@@ -89,7 +89,8 @@ final class OptimisticTransaction<T> {
 
     void takeTurns() {
       ticket = ticket == 0 ? records.nextTicket() : ticket;
-      boolean isLate = since(firstConflictAt).compareTo(PATIENCE) >= 0 || attempts >= MAX_ATTEMPTS / 2;
+      boolean isLate =
+          since(firstConflictAt).compareTo(PATIENCE) >= 0 || attempts >= MAX_ATTEMPTS / 2;
       Turn turn = new Turn(turnId, ticket, turnMillis, isLate && load.mayWrite);
       fetch(
           List.copyOf(turns),
@@ -148,7 +149,10 @@ final class OptimisticTransaction<T> {
               records.read(key, turn, limit, result -> read.accept(result.then(this::counted))),
           results -> {
             Result<List<Observation>> all = Result.all(results);
-            if (!all.isOk() && turn.isPresent() && !hasEnded && since(askedAt).compareTo(limit) >= 0) {
+            if (!all.isOk()
+                && turn.isPresent()
+                && !hasEnded
+                && since(askedAt).compareTo(limit) >= 0) {
               close();
               new Attempt().takeTurns();
               return;

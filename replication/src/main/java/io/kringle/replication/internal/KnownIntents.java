@@ -1,11 +1,11 @@
 package io.kringle.replication.internal;
 
-import java.time.Duration;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.World;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 

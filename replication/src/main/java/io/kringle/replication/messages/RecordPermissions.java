@@ -1,12 +1,12 @@
 package io.kringle.replication.messages;
 
-import io.kringle.replication.Transactions;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
 
 import io.kringle.Names;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Transactions;
 import io.kringle.replication.messages.RecordMessage.Read;
 import io.kringle.replication.messages.RecordMessage.ReadAll;
 import io.kringle.replication.messages.RecordMessage.ReadStale;

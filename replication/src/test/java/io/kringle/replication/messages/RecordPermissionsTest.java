@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.replication.Transactions.Turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Names;
@@ -8,6 +7,7 @@ import io.kringle.WriteCondition;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Transactions.Turn;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.OpId;

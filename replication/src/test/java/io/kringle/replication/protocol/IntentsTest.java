@@ -1,15 +1,12 @@
 package io.kringle.replication.protocol;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.kringle.common.Ranges;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Edit.Settle.Step;
@@ -28,10 +25,13 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records with intents, whose coordinator the tests play step by step. */
 final class IntentsTest {

@@ -56,6 +56,7 @@ class ClientFuzzTest {
       }
     }
     assertThat(ring.deliverRemainingTypes()).as("types that were never delivered").isEmpty();
+    Oracle.checkRecovery(ring);
     assertThat(ring.failuresOf(new Workload("bystander"))).isEmpty();
     assertThat(ring.suspended()).isEmpty();
     ring.checkInvariants();

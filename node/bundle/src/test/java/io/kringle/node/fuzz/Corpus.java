@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Remembers the traffic of clients, so that forged messages name things that exist: queues, tasks,
@@ -40,6 +41,7 @@ final class Corpus {
   private final Id honestClient;
   private final Map<Class<?>, List<Sample>> samples = new LinkedHashMap<>();
   private final Map<Object, List<Object>> values = new HashMap<>();
+  private final Map<List<Object>, Sample> steps = new LinkedHashMap<>();
   private final List<Record> recent = new ArrayList<>();
   private final List<Id> collections = new ArrayList<>();
 
@@ -88,6 +90,29 @@ final class Corpus {
         .ifPresentOrElse(
             body -> decode(body.array()).ifPresent(inside -> learn(inside, inner)),
             () -> index((Record) message, false));
+  }
+
+  /** Adds a message that the honest client has sent, unless only its numbers and ids are new. */
+  void learnStep(Message message, Optional<Id> collection) {
+    Optional<Bytes> body = body(message);
+    if (body.isPresent()) {
+      Optional<Id> inner =
+          message instanceof CollectionRequest request
+              ? Optional.of(request.collection())
+              : Optional.empty();
+      decode(body.get().array()).ifPresent(inside -> learnStep(inside, inner));
+    } else if (SCHEMA.isCarried(message.getClass())) {
+      Stream<Object> shape =
+          Field.leaves(message)
+              .map(leaf -> leaf instanceof String || leaf instanceof Enum ? leaf : leaf.getClass());
+      steps.putIfAbsent(
+          List.of(message.getClass(), shape.toList()), new Sample(message, collection));
+    }
+  }
+
+  /** Returns the different requests of the honest client, in the order of their first use. */
+  List<Sample> steps() {
+    return List.copyOf(steps.values());
   }
 
   void learn(Peer node) {

@@ -1,12 +1,15 @@
 package io.kringle.node.fuzz;
 
 import io.kringle.ring.Added;
+import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A component of a record, as the wire format sees it. */
 record Field(String name, Type type, boolean isAdded, Method accessor) {
@@ -25,7 +28,19 @@ record Field(String name, Type type, boolean isAdded, Method accessor) {
     return FIELDS.get(record);
   }
 
-  private static Field from(RecordComponent component) {
+  /** Returns the values in a record, at every depth, that are neither records nor containers. */
+  static Stream<Object> leaves(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().flatMap(Field::leaves);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.stream().flatMap(Field::leaves);
+    } else if (value instanceof Record record && !(value instanceof Peer)) {
+      return of(record.getClass()).stream().flatMap(field -> leaves(field.in(record)));
+    }
+    return Stream.of(value);
+  }
+
+  static Field from(RecordComponent component) {
     Method accessor = component.getAccessor();
     accessor.setAccessible(true);
     return new Field(

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.kringle.Health;
 import io.kringle.Kringle;
+import io.kringle.Names;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -23,11 +28,14 @@ import io.kringle.testkit.Simulation;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -52,6 +60,7 @@ final class FuzzedRing {
 
   private static final long MAX_BYTES_PER_SECOND = 512L << 20;
   private static final int MAX_TRIES = 500;
+  private static final int CONCURRENT_PAIRS = 40;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final Simulation simulation;
@@ -59,6 +68,7 @@ final class FuzzedRing {
   private final RandomGenerator random;
   private final Corpus corpus;
   private final Set<Class<?>> delivered = new HashSet<>();
+  private final Set<String> attackedKeys = new LinkedHashSet<>();
   private final List<Peer> hostile = new ArrayList<>();
   private final List<HostileClient> attackers = new ArrayList<>();
   private boolean isLearning;
@@ -113,11 +123,30 @@ final class FuzzedRing {
           Optional.of(message).filter(all -> HostileClient.isPermitted(from, all));
       while (next.isPresent()) {
         delivered.add(next.get().getClass());
+        noteKeys(next.get());
         next = Corpus.body(next.get()).flatMap(body -> Corpus.decode(body.array()));
       }
     } else if (isLearning && (corpus.isHonestClient(from.id()) || corpus.isHonestClient(to.id()))) {
       corpus.learn(message, Optional.empty());
+      if (corpus.isHonestClient(from.id()) && message instanceof Hop) {
+        corpus.learnStep(message, Optional.empty());
+      }
     }
+  }
+
+  private void noteKeys(Message message) {
+    if (message instanceof RecordMessage || message instanceof TransactionMessage) {
+      Field.leaves(message)
+          .filter(String.class::isInstance)
+          .map(String.class::cast)
+          .filter(key -> Names.isName(key) && !key.startsWith(Names.INTERNAL))
+          .forEach(attackedKeys::add);
+    }
+  }
+
+  /** Returns the keys of the store that hostile clients have named. */
+  List<String> attackedKeys() {
+    return List.copyOf(attackedKeys);
   }
 
   private Id id(int node) {
@@ -160,22 +189,25 @@ final class FuzzedRing {
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
     Optional<Id> catalog = Optional.of(Shards.collection(Shards.of(blob.id())));
     BlobMessage.Put put = new BlobMessage.Put(self, blob.id(), 1, Optional.of("blob"));
-    corpus.learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
-    corpus.learn(new BlobMessage.AwaitCopies(put), catalog);
-    corpus.learn(new BlobMessage.Publish(put), catalog);
+    learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
+    learn(new BlobMessage.AwaitCopies(put), catalog);
+    learn(new BlobMessage.Publish(put), catalog);
     BlobMessage.Intent stay = BlobMessage.Intent.STAY;
     BlobMessage.Stamp stamp = new BlobMessage.Stamp(1, 1, 0);
-    corpus.learn(
-        new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
-    corpus.learn(new BlobMessage.Heartbeat(self, 1, stay), catalog);
+    learn(new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
+    learn(new BlobMessage.Heartbeat(self, 1, stay), catalog);
     var move = new BlobMessage.MoveName("blob", false, Optional.empty(), Optional.of(blob.id()));
-    corpus.learn(move, Optional.of(Shards.collection(Shards.of("blob"))));
-    corpus.learn(
-        new BlobMessage.NameBlob(self, 1, blob.id(), "blob", false, Optional.empty()), catalog);
-    corpus.learn(new BlobMessage.RefreshName(blob.id(), "blob"), catalog);
-    corpus.learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);
-    corpus.learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
-    corpus.learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());
+    learn(move, Optional.of(Shards.collection(Shards.of("blob"))));
+    learn(new BlobMessage.NameBlob(self, 1, blob.id(), "blob", false, Optional.empty()), catalog);
+    learn(new BlobMessage.RefreshName(blob.id(), "blob"), catalog);
+    learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);
+    learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
+    learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());
+  }
+
+  private void learn(Message request, Optional<Id> collection) {
+    corpus.learn(request, collection);
+    corpus.learnStep(request, collection);
   }
 
   /** Sends bursts of related messages, lets time pass, and reads everything. */
@@ -195,14 +227,45 @@ final class FuzzedRing {
     attackers.forEach(HostileClient::checkResponses);
   }
 
+  /** Takes the steps of every protocol in every order, two at a time. */
+  void attackOutOfOrder() {
+    List<List<Corpus.Sample>> pairs = new Replays(corpus, hostile.get(0)).pairs();
+    for (int start = 0; start < pairs.size(); start += CONCURRENT_PAIRS) {
+      List<List<Corpus.Sample>> some =
+          pairs.subList(start, Math.min(pairs.size(), start + CONCURRENT_PAIRS));
+      for (int step = 0; step < 2; step++) {
+        for (List<Corpus.Sample> pair : some) {
+          attackers.get(0).replay(pair.get(step), members());
+        }
+        run(Duration.ofMillis(50));
+      }
+    }
+    run(Duration.ofSeconds(1));
+    attackers.forEach(HostileClient::checkResponses);
+  }
+
+  /** Runs a check while a hostile client keeps repeating all that a {@code read} token permits. */
+  void whileReaderRepeats(Runnable check) {
+    Grant reader =
+        new Grant("id", "reader", EnumSet.of(Role.READ), Grant.ALL, Grant.ALL, Optional.empty());
+    AtomicBoolean isOver = new AtomicBoolean();
+    List<Corpus.Sample> reads = new Replays(corpus, hostile.get(0)).permitted(reader);
+    attackers.get(0).repeat(reads, members(), isOver::get);
+    run(Duration.ofMillis(200));
+    check.run();
+    isOver.set(true);
+  }
+
+  private List<Peer> members() {
+    return simulation.live().stream()
+        .map(SimulatedNode::peer)
+        .filter(peer -> !peer.isClient())
+        .toList();
+  }
+
   private void send(Class<?> type) {
-    List<Peer> members =
-        simulation.live().stream()
-            .map(SimulatedNode::peer)
-            .filter(peer -> !peer.isClient())
-            .toList();
     // A forged hop may use up the request numbers of its sender.
-    attackers.get(type == Hop.class ? 1 : 0).attack(type, members);
+    attackers.get(type == Hop.class ? 1 : 0).attack(type, members());
   }
 
   /** Sends the types that chance has missed, and returns those that no member ever accepts. */
@@ -249,7 +312,8 @@ final class FuzzedRing {
     return IntStream.range(0, MEMBERS).mapToObj(node -> get(ring.node(node).health()));
   }
 
-  private List<String> outages() {
+  /** Returns the problems of all members, except for suspended collections. */
+  List<String> outages() {
     return health()
         .flatMap(node -> node.problems().stream())
         .filter(SUSPENDED.asPredicate().negate())
@@ -281,7 +345,7 @@ final class FuzzedRing {
     return all;
   }
 
-  private List<Throwable> failures(List<CompletionStage<?>> operations) {
+  List<Throwable> failures(List<CompletionStage<?>> operations) {
     return operations.stream()
         .flatMap(
             each -> get(each.handle((value, failure) -> Optional.ofNullable(failure))).stream())

@@ -18,12 +18,14 @@ import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -35,6 +37,9 @@ final class HostileClient implements Inbound {
 
   private static final List<Class<? extends Record>> CARRIED =
       TYPES.stream().filter(Corpus.SCHEMA::isCarried).toList();
+
+  /** Shorter than anything that an honest client is granted and then renews. */
+  private static final Duration REPETITION = Duration.ofMillis(90);
 
   private final World world;
   private final Peer self;
@@ -60,6 +65,15 @@ final class HostileClient implements Inbound {
   /** Returns whether a message is well-formed and allowed, at every depth. */
   static boolean isPermitted(Peer client, Message message) {
     return isPermitted(client, message, Optional.empty(), 0);
+  }
+
+  /** Returns whether a token permits a request. */
+  static boolean isPermitted(Peer client, Grant grant, Corpus.Sample request) {
+    Requirement.Sender sender = new Requirement.Sender(client, grant, request.collection());
+    return Corpus.SCHEMA
+        .requirement(request.message())
+        .filter(needed -> needed.check(sender).isEmpty())
+        .isPresent();
   }
 
   private static boolean isPermitted(
@@ -106,6 +120,17 @@ final class HostileClient implements Inbound {
             : model
                 .flatMap(Corpus.Sample::collection)
                 .map(usual -> decoded.flatMap(message -> named(message, usual)).orElse(usual));
+    ask(type, forged, collection, members);
+  }
+
+  /** Sends a well-formed request to all members. */
+  void replay(Corpus.Sample request, List<Peer> members) {
+    Message message = request.message();
+    ask(message.getClass(), Corpus.CODEC.encode(message), request.collection(), members);
+  }
+
+  private void ask(Class<?> type, byte[] forged, Optional<Id> collection, List<Peer> members) {
+    Optional<Message> decoded = Corpus.decode(forged);
     Bytes body =
         collection
             .map(
@@ -122,6 +147,14 @@ final class HostileClient implements Inbound {
       } else if (member.id().equals(gatekeeper)) {
         unrefused.put(requests, type);
       }
+    }
+  }
+
+  /** Sends requests again and again, until the condition holds. */
+  void repeat(List<Corpus.Sample> requests, List<Peer> members, BooleanSupplier isOver) {
+    if (!isOver.getAsBoolean()) {
+      requests.forEach(request -> replay(request, members));
+      world.after(REPETITION, () -> repeat(requests, members, isOver));
     }
   }
 

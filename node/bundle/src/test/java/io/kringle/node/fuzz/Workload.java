@@ -110,10 +110,13 @@ record Workload(String name) {
     all.add(store.increment(name + "/counter", 1));
     all.add(store.putAll(Map.of(name + "/batch", BYTES)));
     all.add(store.guardedBy(1).put(name + "/fenced", "value"));
-    all.add(
-        store.commit(
-            Map.of(name + "/guard", WriteCondition.ABSENT),
-            List.of(StoreWrite.put(name + "/from", BYTES), StoreWrite.put(name + "/to", BYTES))));
+    // The second conflicts with the first, and takes turns.
+    for (String first : List.of("/from", "/other")) {
+      all.add(
+          store.commit(
+              Map.of(name + "/guard", WriteCondition.ABSENT),
+              List.of(StoreWrite.put(name + first, BYTES), StoreWrite.put(name + "/to", BYTES))));
+    }
     KringleTopics topics = node.topics();
     all.add(topics.publish(name, "message"));
     all.add(topics.publishOnce(name + "/other", "key", BYTES));

@@ -1,6 +1,5 @@
 package io.kringle.node.health;
 
-import io.kringle.replication.Transactions;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
@@ -8,6 +7,7 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.Transactions;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Arc;
@@ -226,12 +226,13 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     List<Transactions.StuckIntent> stuck = replication.records().transactions().stuckIntents();
     for (Transactions.StuckIntent intent : stuck.subList(0, Math.min(NAMED, stuck.size()))) {
       report.problem(
-          ("an unfinished transaction has locked the key '%s' for %d s; it ends when the arcs of all"
-                  + " its keys are available")
+          ("an unfinished transaction has locked the key '%s' for %d s; it ends when the arcs of"
+               + " all its keys are available")
               .formatted(intent.key(), intent.age().toSeconds()));
     }
     if (stuck.size() > NAMED) {
-      report.problem("unfinished transactions have locked %d more keys".formatted(stuck.size() - NAMED));
+      report.problem(
+          "unfinished transactions have locked %d more keys".formatted(stuck.size() - NAMED));
     }
   }
 

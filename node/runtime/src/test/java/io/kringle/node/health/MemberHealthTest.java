@@ -1,9 +1,5 @@
 package io.kringle.node.health;
 
-import java.util.stream.IntStream;
-import io.kringle.ring.Id;
-import io.kringle.replication.Write;
-import io.kringle.replication.Edit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Health;
@@ -12,8 +8,12 @@ import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.RingHealth;
 import io.kringle.node.VirtualRing;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Write;
+import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -267,7 +267,10 @@ public final class RecordService {
     boolean hasTurn = request.turn().isPresent();
     request
         .turn()
-        .ifPresent(turn -> replica.node.lastTicket = TransactionTurns.lastTicket(replica.node.lastTicket, turn));
+        .ifPresent(
+            turn ->
+                replica.node.lastTicket =
+                    TransactionTurns.lastTicket(replica.node.lastTicket, turn));
     ReadQueue.Read read = unlessRestoring(reply -> reader.observe(id, key, until, hasTurn, reply));
     Runnable start =
         hasTurn

@@ -76,7 +76,8 @@ final class RecordWriter {
         }
       } else if (request.write().is(Edit.Attach.class) && pause.isActive()) {
         done.accept(new ClientMessage.Locked());
-      } else if (request.write().is(Edit.Prepare.class) && turns.isTakenByOther(key, request.turn())) {
+      } else if (request.write().is(Edit.Prepare.class)
+          && turns.isTakenByOther(key, request.turn())) {
         contended();
       } else if (turns.delays(request)) {
         turns.hold(key, request.bytes(), until, this::start, done);

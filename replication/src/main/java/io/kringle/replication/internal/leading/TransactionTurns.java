@@ -1,11 +1,11 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.messages.RecordMessage.WriteRequest;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions.Turn;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.RecordMessage.WriteRequest;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +21,9 @@ import java.util.function.Consumer;
  * other transactions fail and plain writes wait, so that small writers cannot starve a large one.
  *
  * <p>An older transaction takes the turn from a younger one, and a younger one waits, so there is
- * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends or is
- * renewed, the plain writes go first. Turns only delay or reject requests, so correctness does not depend on them.
+ * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends or is renewed,
+ * the plain writes go first. Turns only delay or reject requests, so correctness does not depend on
+ * them.
  */
 final class TransactionTurns {
   /** Limits the keys to 8 MiB. Beyond this number, a transaction proceeds without a turn. */

@@ -1,7 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit.Settle.Step;
 import io.kringle.replication.Reads;
@@ -12,6 +10,8 @@ import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
