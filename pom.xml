@@ -112,6 +112,7 @@
     <bucket4j.version>8.21.0</bucket4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
+    <spring.version>6.2.19</spring.version>
     <shedlock.version>7.7.0</shedlock.version>
     <spring-session.version>3.5.7</spring-session.version>
     <boot4.version>4.2.0</boot4.version>
@@ -501,6 +502,16 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-security</artifactId>
         <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-validation</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-tx</artifactId>
+        <version>${spring.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.session</groupId>

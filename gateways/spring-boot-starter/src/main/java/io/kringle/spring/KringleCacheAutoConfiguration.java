@@ -20,6 +20,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * Provides a {@link CacheManager} on the ring's caches, if the application enables caching and has
@@ -49,13 +50,15 @@ public final class KringleCacheAutoConfiguration {
       ObjectProvider<ObjectMapper> mapper,
       CachedMethods methods,
       ObjectProvider<MeterRegistry> meters,
+      Environment environment,
       BeanFactory beans) {
     return new KringleCacheManager(
         node.caches(),
         Optional.ofNullable(mapper.getIfUnique())
             .map(ExactTimesMapper::of)
             .orElseGet(DefaultMapper::create),
-        properties.alsoAllowing(
+        properties.forApplication(
+            environment.getProperty("spring.application.name"),
             AutoConfigurationPackages.has(beans)
                 ? AutoConfigurationPackages.get(beans)
                 : List.of()),

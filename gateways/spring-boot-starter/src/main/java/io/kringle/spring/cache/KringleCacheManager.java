@@ -20,6 +20,11 @@ import org.springframework.util.ClassUtils;
  * first use. Thread-safe.
  */
 public final class KringleCacheManager implements CacheManager {
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronization",
+          KringleCacheManager.class.getClassLoader());
+
   private final KringleCaches ring;
   private final ObjectMapper mapper;
   private final KringleCacheProperties properties;
@@ -55,9 +60,11 @@ public final class KringleCacheManager implements CacheManager {
     Failures failures = new Failures(name, properties.throwFailures(), outageEndNanos);
     RingCache cache =
         new RingCache(
-            name, ring.cache(CacheKeys.name(name), Cached.class, options), types, failures);
+            name, ring.cache(properties.nameInRing(name), Cached.class, options), types, failures);
     meters.ifPresent(registry -> new CacheMeters(cache, ring, failures).bindTo(registry));
-    return cache;
+    return HAS_TRANSACTIONS && properties.transactionAware()
+        ? new TransactionAwareCache(cache)
+        : cache;
   }
 
   @Override

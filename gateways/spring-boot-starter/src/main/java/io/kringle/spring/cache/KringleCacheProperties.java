@@ -24,6 +24,8 @@ import org.springframework.util.unit.DataSize;
  * @param allowedPackages the packages, with their subpackages, in which subtypes of the declared
  *     types may lie
  * @param throwFailures whether a failed read or write throws, instead of being logged
+ * @param prefix the start of the name of each cache in the ring; null for the default
+ * @param transactionAware whether changes wait for the commit of the caller's Spring transaction
  */
 @ConfigurationProperties(prefix = "kringle.cache", ignoreUnknownFields = false)
 public record KringleCacheProperties(
@@ -34,7 +36,9 @@ public record KringleCacheProperties(
     @DefaultValue("1s") Duration nearCacheStaleness,
     @DefaultValue Map<String, PerCache> caches,
     @DefaultValue List<String> allowedPackages,
-    @DefaultValue("false") boolean throwFailures) {
+    @DefaultValue("false") boolean throwFailures,
+    @Nullable String prefix,
+    @DefaultValue("true") boolean transactionAware) {
 
   /** Throws {@link IllegalArgumentException} if a value is out of range. */
   public KringleCacheProperties {
@@ -81,8 +85,12 @@ public record KringleCacheProperties(
     }
   }
 
-  /** Returns a copy that allows further packages. */
-  public KringleCacheProperties alsoAllowing(List<String> packages) {
+  /**
+   * Returns a copy that allows an application's packages, and whose prefix defaults to its name.
+   *
+   * @param name null if the application has none
+   */
+  public KringleCacheProperties forApplication(@Nullable String name, List<String> packages) {
     List<String> all = Stream.concat(allowedPackages.stream(), packages.stream()).toList();
     return new KringleCacheProperties(
         timeToLive,
@@ -92,7 +100,13 @@ public record KringleCacheProperties(
         nearCacheStaleness,
         caches,
         all,
-        throwFailures);
+        throwFailures,
+        prefix == null && name != null ? name + ":" : prefix,
+        transactionAware);
+  }
+
+  String nameInRing(String cache) {
+    return CacheKeys.name(requireNonNullElse(prefix, "") + cache);
   }
 
   CacheOptions optionsOf(String cache) {

@@ -68,7 +68,10 @@ final class RingCache implements Cache {
     if (type != null) {
       types.declare(type);
     }
-    ValueWrapper hit = get(key);
+    return valueAs(get(key), type);
+  }
+
+  static <T> @Nullable T valueAs(@Nullable ValueWrapper hit, @Nullable Class<T> type) {
     Object value = hit == null ? null : hit.get();
     if (value != null && type != null && !type.isInstance(value)) {
       throw new IllegalStateException(
@@ -127,14 +130,18 @@ final class RingCache implements Cache {
     }
   }
 
-  // Justification for the broad catch: Spring expects every exception of the loader to be wrapped.
-  @SuppressWarnings("IllegalCatch")
   private static CompletableFuture<?> call(Object key, Callable<?> loader, CallerThread caller) {
     if (caller.hasLeft()) {
       throw new CancellationException("the caller no longer waits");
     }
+    return CompletableFuture.completedFuture(call(key, loader));
+  }
+
+  // Justification for the broad catch: Spring expects every exception of the loader to be wrapped.
+  @SuppressWarnings("IllegalCatch")
+  static <T> @Nullable T call(Object key, Callable<T> loader) {
     try {
-      return CompletableFuture.completedFuture(loader.call());
+      return loader.call();
     } catch (Exception thrown) {
       throw new ValueRetrievalException(key, loader, thrown);
     }

@@ -28,7 +28,7 @@ final class ShopAsClientTest {
           .anyMatch(line -> line.startsWith("Either add the dependency io.kringle:kringle-node:"))
           .anyMatch(line -> line.matches("health: .*problems.*"))
           .anyMatch(line -> line.matches("metrics: .*\"cache_get\".*"));
-      assertThat(member.caches().list("prices").await().get(0).entries()).isEqualTo(1);
+      assertThat(member.caches().list("shop:prices").await().get(0).entries()).isEqualTo(1);
       assertThat(member.store().get("reports-sent").await().text()).contains("1");
     }
   }

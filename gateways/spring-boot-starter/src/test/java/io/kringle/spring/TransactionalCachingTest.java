@@ -1,0 +1,200 @@
+package io.kringle.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.CacheStatus;
+import io.kringle.Kringle;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests the caches of an application that has a name, and uses Spring's transactions. */
+final class TransactionalCachingTest {
+  private static final Map<String, Consumer<Cache>> WRITES =
+      Map.of(
+          "put", cache -> cache.put("k", 99),
+          "putIfAbsent", cache -> cache.putIfAbsent("k", 99),
+          "get", cache -> cache.get("k", () -> 99),
+          "retrieve",
+              cache -> cache.retrieve("k", () -> CompletableFuture.completedFuture(99)).join());
+
+  private static final Map<String, Consumer<Cache>> EVICTIONS =
+      Map.of(
+          "evict",
+          cache -> cache.evict("k"),
+          "evictIfPresent",
+          cache -> cache.evictIfPresent("k"),
+          "clear",
+          Cache::clear,
+          "invalidate",
+          Cache::invalidate);
+
+  private static ConfigurableApplicationContext context;
+  private static Cache stock;
+
+  private final TransactionTemplate transactions = new TransactionTemplate(new Transactions());
+
+  @EnableCaching
+  static class Application {}
+
+  /** Runs Spring's callbacks around a transaction without a database. */
+  private static final class Transactions extends AbstractPlatformTransactionManager {
+    @Override
+    protected Object doGetTransaction() {
+      return new Object();
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {}
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {}
+  }
+
+  @BeforeAll
+  static void start() {
+    context = Applications.of(Application.class).run("--spring.application.name=shop");
+    stock = context.getBean(CacheManager.class).getCache("stock");
+  }
+
+  @AfterAll
+  static void stop() {
+    context.close();
+  }
+
+  @BeforeEach
+  void clear() {
+    stock.clear();
+  }
+
+  private static Integer cached() {
+    return stock.get("k", Integer.class);
+  }
+
+  private static Integer cachedForOthers() {
+    return CompletableFuture.supplyAsync(TransactionalCachingTest::cached).join();
+  }
+
+  private void commit(Runnable body) {
+    transactions.executeWithoutResult(status -> body.run());
+  }
+
+  private void rollBack(Runnable body) {
+    transactions.executeWithoutResult(
+        status -> {
+          body.run();
+          status.setRollbackOnly();
+        });
+  }
+
+  @Test
+  void theNameOfTheApplicationIsThePrefixOfItsCaches() {
+    stock.put("k", 1);
+
+    assertThat(context.getBean(Kringle.class).caches().list("").await())
+        .extracting(CacheStatus::name)
+        .containsExactly("shop:stock");
+  }
+
+  @Test
+  void theTestsCoverEveryOperationOfACache() {
+    assertThat(Arrays.stream(Cache.class.getMethods()).map(Method::getName))
+        .isSubsetOf(
+            Stream.of(
+                    WRITES.keySet().stream(),
+                    EVICTIONS.keySet().stream(),
+                    Stream.of("getName", "getNativeCache"))
+                .flatMap(names -> names)
+                .toList());
+  }
+
+  @Test
+  void aWriteLastsOnlyIfItsTransactionCommits() {
+    WRITES.forEach(
+        (name, write) -> {
+          stock.clear();
+          rollBack(() -> write.accept(stock));
+          assertThat(cached()).as(name).isNull();
+          commit(() -> write.accept(stock));
+          assertThat(cached()).as(name).isEqualTo(99);
+        });
+  }
+
+  @Test
+  void onlyTheTransactionSeesItsPutBeforeTheCommit() {
+    stock.put("k", 10);
+    rollBack(
+        () -> {
+          stock.put("k", 99);
+          assertThat(cached()).isEqualTo(99);
+          assertThat(cachedForOthers()).isEqualTo(10);
+        });
+    assertThat(cached()).isEqualTo(10);
+  }
+
+  @Test
+  void anEvictionAlsoRemovesWhatOthersLoadedBeforeTheCommit() {
+    EVICTIONS.forEach(
+        (name, eviction) -> {
+          commit(
+              () -> {
+                eviction.accept(stock);
+                CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
+                assertThat(cached()).as(name).isNull();
+                assertThat(stock.get("k", () -> 99)).as(name).isEqualTo(99);
+                assertThat(cachedForOthers()).as(name).isEqualTo(10);
+              });
+          assertThat(cached()).as(name).isNull();
+        });
+  }
+
+  @Test
+  void anEvictionInACallbackOfTheCommitTakesEffect() {
+    stock.put("k", 10);
+    commit(
+        () -> {
+          stock.put("other", 1);
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  stock.evict("k");
+                }
+              });
+        });
+    assertThat(cached()).isNull();
+  }
+
+  @Test
+  void aTransactionWithTooManyKeysClearsTheCacheInstead() {
+    stock.put("k", 10);
+    commit(
+        () -> {
+          for (int key = 0; key < 20_000; key++) {
+            stock.put(key, key);
+          }
+        });
+    assertThat(cached()).isNull();
+    assertThat(stock.get(19_999)).isNull();
+  }
+}
