@@ -7,6 +7,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -18,9 +21,13 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -75,5 +82,30 @@ public final class KringleSessionAutoConfiguration {
         DurationStyle.detectAndParse(timeout, ChronoUnit.SECONDS),
         packages,
         loader);
+  }
+
+  /** Spring Security's default registry knows only the sessions of one instance, and no expiry. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(SessionRegistry.class)
+  static class Security {
+    @Bean
+    @ConditionalOnMissingBean
+    SessionRegistry sessionRegistry(KringleSessionRepository sessions) {
+      return new SpringSessionBackedSessionRegistry<>(sessions);
+    }
+
+    @Bean
+    SmartInitializingSingleton kringleSessionRegistryCheck(
+        ObjectProvider<SessionRegistry> registries) {
+      return () -> {
+        if (registries.stream().anyMatch(SessionRegistryImpl.class::isInstance)) {
+          LoggerFactory.getLogger(KringleSessionAutoConfiguration.class)
+              .warn(
+                  "The application's SessionRegistryImpl does not learn of sessions that expire, or"
+                      + " that other instances start or end. Remove that bean to get a registry of"
+                      + " the shared sessions.");
+        }
+      };
+    }
   }
 }

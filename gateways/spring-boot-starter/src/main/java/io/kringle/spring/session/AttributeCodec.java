@@ -42,11 +42,14 @@ final class AttributeCodec {
   /** Not all of Spring: the known attacks use its packages aop, beans, core and transaction. */
   private static final List<String> PACKAGE_TREES =
       List.of(
+          "jakarta.servlet",
           "java.time",
           "java.util",
           "org.springframework.context.support",
+          "org.springframework.data.domain",
           "org.springframework.http",
           "org.springframework.security",
+          "org.springframework.ui",
           "org.springframework.util",
           "org.springframework.validation",
           "org.springframework.web");
@@ -65,11 +68,8 @@ final class AttributeCodec {
 
   /** Reads the result back, so that an attribute fails now rather than vanishes later. */
   byte[] encode(String name, Object value) {
-    ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-    try (ObjectOutputStream out = new ObjectOutputStream(buffer)) {
-      out.writeObject(value);
-      out.flush();
-      byte[] bytes = buffer.toByteArray();
+    try {
+      byte[] bytes = write(value);
       read(bytes);
       return bytes;
     } catch (IOException | ClassNotFoundException failure) {
@@ -78,6 +78,23 @@ final class AttributeCodec {
               .formatted(Names.abbreviate(name), failure),
           failure);
     }
+  }
+
+  /** Returns bytes that change when the state of the value does; none if it is not serializable. */
+  static byte[] snapshot(Object value) {
+    try {
+      return write(value);
+    } catch (IOException reportedByEncode) {
+      return new byte[0];
+    }
+  }
+
+  private static byte[] write(Object value) throws IOException {
+    ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    try (ObjectOutputStream out = new ObjectOutputStream(buffer)) {
+      out.writeObject(value);
+    }
+    return buffer.toByteArray();
   }
 
   /** Returns empty if the attribute is unreadable, as when a release has changed its class. */
@@ -111,8 +128,13 @@ final class AttributeCodec {
   }
 
   private boolean isAllowed(Class<?> type) {
-    // After a failed login, Spring Security stores the exception with all its causes.
+    if (type.isArray()) {
+      return isAllowed(type.getComponentType());
+    }
+    // After a failed login, Spring Security stores the exception with all its causes. A validation
+    // error holds the enums of its constraint, and no input can change the state of an enum.
     return Throwable.class.isAssignableFrom(type)
+        || type.isEnum()
         || JDK_PACKAGES.contains(type.getPackageName())
         || allowedPrefixes.stream().anyMatch((type.getPackageName() + ".")::startsWith);
   }

@@ -2,15 +2,19 @@ package io.kringle.spring.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
 
 /**
@@ -19,6 +23,20 @@ import org.springframework.session.Session;
  * threads.
  */
 public final class KringleSession implements Session {
+  private static final PrincipalNameIndexResolver<Session> PRINCIPALS =
+      new PrincipalNameIndexResolver<>();
+
+  /** The attributes in which {@link #PRINCIPALS} looks for the user. */
+  private static final Set<String> PRINCIPAL_ATTRIBUTES =
+      Set.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "SPRING_SECURITY_CONTEXT");
+
+  /**
+   * Spring stores the destroy method of a session-scoped bean under this prefix. It holds parts of
+   * the bean factory, which are unsafe to deserialize, and no instance would run it on expiry.
+   */
+  private static final String DESTRUCTION_CALLBACK =
+      "org.springframework.web.context.request.ServletRequestAttributes.DESTRUCTION_CALLBACK.";
+
   private final SessionRecords records;
   private final AttributeCodec codec;
 
@@ -27,6 +45,9 @@ public final class KringleSession implements Session {
 
   /** The attributes that were read or changed; empty if removed or unreadable. */
   private final Map<String, Optional<Object>> values = new HashMap<>();
+
+  /** The state of each object when it was read or saved, which reveals changes made in place. */
+  private final Map<String, byte[]> snapshots = new HashMap<>();
 
   private final Set<String> changedNames = new HashSet<>();
   private String id;
@@ -49,7 +70,7 @@ public final class KringleSession implements Session {
 
   @Override
   public String getId() {
-    return read(() -> id);
+    return locked(() -> id);
   }
 
   /**
@@ -75,12 +96,12 @@ public final class KringleSession implements Session {
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   @Override
   public <T> @Nullable T getAttribute(String name) {
-    return (T) read(() -> value(name)).orElse(null);
+    return (T) locked(() -> value(name)).orElse(null);
   }
 
   @Override
   public Set<String> getAttributeNames() {
-    return read(
+    return locked(
         () -> {
           Set<String> names = new HashSet<>(state.attributes().keySet());
           names.addAll(values.keySet());
@@ -93,8 +114,12 @@ public final class KringleSession implements Session {
   public void setAttribute(String name, @Nullable Object value) {
     write(
         () -> {
-          values.put(name, Optional.ofNullable(value));
-          changedNames.add(name);
+          Optional<Object> held = values.put(name, Optional.ofNullable(value));
+          // Spring sets each session-scoped bean again after the response. Writing an unchanged
+          // one would undo what the user's next request has done.
+          if (value == null || held == null || held.orElse(null) != value) {
+            changedNames.add(name);
+          }
         });
   }
 
@@ -105,75 +130,102 @@ public final class KringleSession implements Session {
 
   @Override
   public Instant getCreationTime() {
-    return read(() -> state.created());
+    return locked(() -> state.created());
   }
 
   @Override
   public Instant getLastAccessedTime() {
-    return read(() -> state.accessed());
+    return locked(() -> state.accessed());
   }
 
   @Override
   public void setLastAccessedTime(Instant time) {
     write(
         () -> {
-          state = new StoredSession(state.created(), time, state.timeout(), state.attributes());
+          state = state.withTimes(time, state.timeout());
           isAccessChanged = true;
         });
   }
 
   @Override
   public Duration getMaxInactiveInterval() {
-    return read(() -> state.timeout());
+    return locked(() -> state.timeout());
   }
 
   @Override
   public void setMaxInactiveInterval(Duration timeout) {
     write(
         () -> {
-          state = new StoredSession(state.created(), state.accessed(), timeout, state.attributes());
+          state = state.withTimes(state.accessed(), timeout);
           isTimeoutChanged = true;
         });
   }
 
   @Override
   public boolean isExpired() {
-    return read(() -> state.isExpired());
+    return locked(() -> state.isExpired());
   }
 
-  void save() {
-    write(
+  /** Returns whether this save has created the session. */
+  boolean save() {
+    return locked(
         () -> {
-          Map<String, Optional<byte[]>> changed = new HashMap<>();
-          for (String name : changedNames) {
-            changed.put(name, value(name).map(value -> codec.encode(name, value)));
-          }
+          Map<String, Optional<byte[]>> changed = changedAttributes();
           Changes changes =
               new Changes(
                   state.accessed(),
                   isTimeoutChanged ? Optional.of(state.timeout()) : Optional.empty(),
-                  changed);
-          if (isNew) {
+                  changed,
+                  changed.keySet().stream().anyMatch(PRINCIPAL_ATTRIBUTES::contains)
+                      ? Optional.of(
+                          Objects.requireNonNullElse(PRINCIPALS.resolveIndexValueFor(this), ""))
+                      : Optional.empty());
+          boolean creates = isNew;
+          if (creates) {
             records.create(id, changes.applyTo(state));
           } else if (isAccessChanged || isTimeoutChanged || !changed.isEmpty()) {
             records.update(id, changes::applyTo);
           }
           // Spring saves a session several times in one request.
+          changed.forEach(
+              (name, bytes) -> snapshots.compute(name, (same, old) -> bytes.orElse(null)));
           changedNames.clear();
           isNew = false;
           isAccessChanged = false;
           isTimeoutChanged = false;
+          return creates;
         });
+  }
+
+  private Map<String, Optional<byte[]>> changedAttributes() {
+    Map<String, Optional<byte[]>> changed = new HashMap<>();
+    values.forEach(
+        (name, value) -> {
+          if (!name.startsWith(DESTRUCTION_CALLBACK)
+              && (changedNames.contains(name)
+                  || value
+                      .filter(
+                          held ->
+                              !Arrays.equals(AttributeCodec.snapshot(held), snapshots.get(name)))
+                      .isPresent())) {
+            changed.put(name, value.map(held -> codec.encode(name, held)));
+          }
+        });
+    return changed;
   }
 
   private Optional<Object> value(String name) {
     byte[] stored = state.attributes().get(name);
-    return stored == null
-        ? values.getOrDefault(name, Optional.empty())
-        : values.computeIfAbsent(name, unused -> codec.decode(name, stored));
+    if (stored != null && !values.containsKey(name)) {
+      Optional<Object> value = codec.decode(name, stored);
+      values.put(name, value);
+      // The stored bytes would not do: an equal copy of a hash table can serialize differently.
+      value.ifPresent(held -> snapshots.put(name, AttributeCodec.snapshot(held)));
+    }
+    return values.getOrDefault(name, Optional.empty());
   }
 
-  private <T> T read(Supplier<T> action) {
+  private <T> T locked(Supplier<T> action) {
     lock.lock();
     try {
       return action.get();
@@ -193,16 +245,19 @@ public final class KringleSession implements Session {
 
   /** What one save writes. An empty attribute is removed. */
   private record Changes(
-      Instant accessed, Optional<Duration> timeout, Map<String, Optional<byte[]>> attributes) {
+      Instant accessed,
+      Optional<Duration> timeout,
+      Map<String, Optional<byte[]>> attributes,
+      Optional<String> principal) {
 
     StoredSession applyTo(StoredSession latest) {
       Map<String, byte[]> merged = new HashMap<>(latest.attributes());
       attributes.forEach((name, value) -> merged.compute(name, (same, old) -> value.orElse(null)));
-      return new StoredSession(
-          latest.created(),
-          accessed.isAfter(latest.accessed()) ? accessed : latest.accessed(),
-          timeout.orElse(latest.timeout()),
-          merged);
+      return latest
+          .withTimes(
+              accessed.isAfter(latest.accessed()) ? accessed : latest.accessed(),
+              timeout.orElse(latest.timeout()))
+          .withAttributes(merged, principal.orElse(latest.principal()));
     }
   }
 }

@@ -4,20 +4,27 @@ import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.SessionRepository;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationEventPublisherAware;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionDeletedEvent;
 
 /**
  * Keeps Spring Session's sessions in the replicated store, as records under {@code .session/} that
  * expire but are never evicted. Thread-safe. Finding, saving and deleting block, and throw {@link
  * KringleException} if the store fails.
  */
-public final class KringleSessionRepository implements SessionRepository<KringleSession> {
+public final class KringleSessionRepository
+    implements FindByIndexNameSessionRepository<KringleSession>, ApplicationEventPublisherAware {
   private final SessionRecords records;
   private final AttributeCodec codec;
   private final Duration timeout;
+  private volatile ApplicationEventPublisher events = event -> {};
 
   /**
    * Creates a repository.
@@ -40,10 +47,16 @@ public final class KringleSessionRepository implements SessionRepository<Kringle
     this.timeout = timeout;
   }
 
+  /** Sets the receiver of an event for each session that this repository creates or deletes. */
+  @Override
+  public void setApplicationEventPublisher(ApplicationEventPublisher publisher) {
+    events = publisher;
+  }
+
   @Override
   public KringleSession createSession() {
     Instant now = Instant.now();
-    StoredSession empty = new StoredSession(now, now, timeout, Map.of());
+    StoredSession empty = new StoredSession(now, now, timeout, Map.of(), "", Instant.EPOCH);
     return new KringleSession(records, codec, SessionRecords.newId(), empty, true);
   }
 
@@ -58,20 +71,35 @@ public final class KringleSessionRepository implements SessionRepository<Kringle
    */
   @Override
   public void save(KringleSession session) {
-    session.save();
+    if (session.save()) {
+      events.publishEvent(new SessionCreatedEvent(this, session));
+    }
   }
 
   /** Returns null if the id is malformed or unknown, or if the session has expired. */
   @Override
   public @Nullable KringleSession findById(String id) {
-    return records
-        .find(id)
-        .map(stored -> new KringleSession(records, codec, id, stored, false))
-        .orElse(null);
+    return records.find(id).map(stored -> copyOf(id, stored)).orElse(null);
+  }
+
+  /** Returns the live sessions of a user by their ids; none for another index than the user's. */
+  @Override
+  public Map<String, KringleSession> findByIndexNameAndIndexValue(String index, String value) {
+    Map<String, KringleSession> found = new HashMap<>();
+    if (PRINCIPAL_NAME_INDEX_NAME.equals(index)) {
+      records.findByPrincipal(value).forEach((id, stored) -> found.put(id, copyOf(id, stored)));
+    }
+    return found;
+  }
+
+  private KringleSession copyOf(String id, StoredSession stored) {
+    return new KringleSession(records, codec, id, stored, false);
   }
 
   @Override
   public void deleteById(String id) {
-    records.delete(id);
+    records
+        .delete(id)
+        .ifPresent(ended -> events.publishEvent(new SessionDeletedEvent(this, copyOf(id, ended))));
   }
 }

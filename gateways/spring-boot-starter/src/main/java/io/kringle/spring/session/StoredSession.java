@@ -16,9 +16,16 @@ import java.util.Optional;
  * that it cannot read. The id is a secret, and is not part of the value.
  *
  * @param timeout negative if the session never expires
+ * @param principal the name of the user; empty if nobody has logged in
+ * @param indexedUntil the {@link PrincipalIndex} lists the session at least until then
  */
 record StoredSession(
-    Instant created, Instant accessed, Duration timeout, Map<String, byte[]> attributes) {
+    Instant created,
+    Instant accessed,
+    Duration timeout,
+    Map<String, byte[]> attributes,
+    String principal,
+    Instant indexedUntil) {
   private static final int FORMAT = 1;
   private static final Duration MIN_TIME_TO_LIVE = Duration.ofMillis(1);
   private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
@@ -30,6 +37,32 @@ record StoredSession(
       timeout = MAX_TIMEOUT;
     }
     attributes = Map.copyOf(attributes);
+  }
+
+  StoredSession withTimes(Instant newAccessed, Duration newTimeout) {
+    return new StoredSession(created, newAccessed, newTimeout, attributes, principal, indexedUntil);
+  }
+
+  StoredSession withAttributes(Map<String, byte[]> newAttributes, String newPrincipal) {
+    Instant until = newPrincipal.equals(principal) ? indexedUntil : Instant.EPOCH;
+    return new StoredSession(created, accessed, timeout, newAttributes, newPrincipal, until);
+  }
+
+  StoredSession withIndexedUntil(Instant until) {
+    return new StoredSession(created, accessed, timeout, attributes, principal, until);
+  }
+
+  /** Returns whether the session has a user, and could outlive its entry in the index. */
+  boolean needsIndexing() {
+    return !principal.isEmpty() && indexedUntil.isBefore(accessed.plus(indexTime().dividedBy(2)));
+  }
+
+  /** Returns twice the timeout, so that a session in use extends its entry once per timeout. */
+  Duration indexTime() {
+    return timeToLive()
+        .map(time -> time.multipliedBy(2))
+        .filter(time -> time.compareTo(MAX_TIMEOUT) < 0)
+        .orElse(MAX_TIMEOUT);
   }
 
   boolean isExpired() {
@@ -49,6 +82,8 @@ record StoredSession(
       out.writeLong(created.toEpochMilli());
       out.writeLong(accessed.toEpochMilli());
       out.writeLong(timeout.toMillis());
+      out.writeUTF(principal);
+      out.writeLong(indexedUntil.toEpochMilli());
       for (Map.Entry<String, byte[]> attribute : attributes.entrySet()) {
         out.writeUTF(attribute.getKey());
         out.writeInt(attribute.getValue().length);
@@ -56,7 +91,8 @@ record StoredSession(
       }
     } catch (IOException tooLong) {
       throw new IllegalArgumentException(
-          "the name of a session attribute exceeds 65535 bytes; use a shorter one", tooLong);
+          "the name of a session's attribute or user exceeds 65535 bytes; use a shorter one",
+          tooLong);
     }
     return bytes.toByteArray();
   }
@@ -70,6 +106,8 @@ record StoredSession(
       Instant created = Instant.ofEpochMilli(in.readLong());
       Instant accessed = Instant.ofEpochMilli(in.readLong());
       Duration timeout = Duration.ofMillis(in.readLong());
+      String principal = in.readUTF();
+      Instant indexedUntil = Instant.ofEpochMilli(in.readLong());
       Map<String, byte[]> attributes = new HashMap<>();
       while (in.available() > 0) {
         String name = in.readUTF();
@@ -79,7 +117,8 @@ record StoredSession(
         }
         attributes.put(name, in.readNBytes(length));
       }
-      return Optional.of(new StoredSession(created, accessed, timeout, attributes));
+      return Optional.of(
+          new StoredSession(created, accessed, timeout, attributes, principal, indexedUntil));
     } catch (IOException malformed) {
       return Optional.empty();
     }

@@ -78,6 +78,59 @@ final class KringleSessionRepositoryTest {
     return records.get(0);
   }
 
+  private String loginAs(String user) {
+    String id = login();
+    set(find(id), KringleSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
+    return id;
+  }
+
+  @Test
+  void theIndexFollowsNewIdsOtherUsersAndEndedSessions() {
+    String moved = find(loginAs("ada")).changeSessionId();
+    String switched = loginAs("ada");
+    set(find(switched), KringleSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ada/2");
+    sessions.deleteById(loginAs("ada"));
+    setTimeout(loginAs("ada"), Duration.ZERO);
+
+    assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(moved);
+    assertThat(sessions.findByPrincipalName("ada/2")).containsOnlyKeys(switched);
+    assertThat(records())
+        .noneMatch(entry -> entry.key().contains(moved) || entry.key().contains("ada/"));
+  }
+
+  @Test
+  void theIndexOutlivesASessionWhoseTimeoutARequestFromBeforeTheLoginRaises() {
+    for (Duration timeout : List.of(Duration.ofDays(30), Duration.ofSeconds(-1))) {
+      String id = login();
+      KringleSession anonymous = find(id);
+      set(find(id), KringleSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ada");
+      anonymous.setMaxInactiveInterval(timeout);
+      sessions.save(anonymous);
+
+      assertThat(records())
+          .filteredOn(entry -> entry.key().contains("/user/"))
+          .singleElement()
+          .satisfies(
+              entry ->
+                  assertThat(entry.timeToLive().orElseThrow()).isGreaterThan(Duration.ofDays(31)));
+      sessions.deleteById(id);
+      assertThat(records()).isEmpty();
+    }
+  }
+
+  @Test
+  void anObjectThatIsSetAgainUnchangedIsNotWritten() {
+    String id = login();
+    set(find(id), "cart", new Cart(1));
+    KringleSession slow = find(id);
+    Cart cart = slow.getAttribute("cart");
+    set(find(id), "cart", new Cart(2));
+
+    set(slow, "cart", cart);
+
+    assertThat(find(id).<Cart>getAttribute("cart")).isEqualTo(new Cart(2));
+  }
+
   @Test
   void concurrentRequestsThatChangeDifferentAttributesLoseNone() {
     String id = login();

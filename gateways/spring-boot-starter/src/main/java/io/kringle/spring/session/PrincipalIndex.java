@@ -1,0 +1,68 @@
+package io.kringle.spring.session;
+
+import io.kringle.KringleStore;
+import io.kringle.StoreEntry;
+import io.kringle.Update;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Lists the session ids of each user. An entry is one record that expires, so a user may have any
+ * number of sessions, and nothing needs cleaning. An entry may outlive its session; the session's
+ * own record decides. Thread-safe; all methods block.
+ */
+final class PrincipalIndex {
+  private final KringleStore store;
+  private final String prefix;
+
+  PrincipalIndex(KringleStore store, String prefix) {
+    this.store = store;
+    this.prefix = prefix;
+  }
+
+  /** Keeps an entry for at least the given time. A concurrent, shorter extension cannot undo it. */
+  void extend(String principal, String id, Duration time) {
+    long until = Instant.now().plus(time).toEpochMilli();
+    byte[] entry = (id + " " + until).getBytes(StandardCharsets.UTF_8);
+    store
+        .update(
+            key(principal, id),
+            old ->
+                old.filter(bytes -> endOf(bytes) >= until).isPresent()
+                    ? Update.none()
+                    : Update.set(entry).withTimeToLive(time))
+        .await();
+  }
+
+  void remove(String principal, String id) {
+    store.delete(key(principal, id)).await();
+  }
+
+  List<String> idsOf(String principal) {
+    Queue<StoreEntry> entries = new ConcurrentLinkedQueue<>();
+    store.forEach(prefixOf(principal), entries::add).await();
+    return entries.stream()
+        .map(StoreEntry::text)
+        .flatMap(Optional::stream)
+        .map(text -> text.split(" ", 2)[0])
+        .toList();
+  }
+
+  private static long endOf(byte[] entry) {
+    String text = new String(entry, StandardCharsets.UTF_8);
+    return Long.parseLong(text.substring(text.indexOf(' ') + 1));
+  }
+
+  private String prefixOf(String principal) {
+    return prefix + SessionRecords.hash(principal) + "/";
+  }
+
+  private String key(String principal, String id) {
+    return prefixOf(principal) + SessionRecords.hash(id);
+  }
+}

@@ -1,0 +1,218 @@
+package io.kringle.spring;
+
+import jakarta.annotation.PreDestroy;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpSessionEvent;
+import jakarta.servlet.http.HttpSessionListener;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.DecimalMin;
+import jakarta.validation.constraints.Email;
+import jakarta.validation.constraints.Pattern;
+import java.io.Serializable;
+import java.security.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.hibernate.validator.constraints.ISBN;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration;
+import org.springframework.boot.autoconfigure.security.servlet.SecurityFilterAutoConfiguration;
+import org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration;
+import org.springframework.boot.autoconfigure.web.servlet.DispatcherServletAutoConfiguration;
+import org.springframework.boot.autoconfigure.web.servlet.ServletWebServerFactoryAutoConfiguration;
+import org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.Order;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.csrf.CsrfToken;
+import org.springframework.security.web.session.HttpSessionEventPublisher;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.validation.BindingResult;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.ResponseBody;
+import org.springframework.web.bind.annotation.SessionAttributes;
+import org.springframework.web.bind.support.SessionStatus;
+import org.springframework.web.context.annotation.SessionScope;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** An ordinary application of Spring MVC and Spring Security, which knows nothing of Kringle. */
+@ImportAutoConfiguration({
+  ServletWebServerFactoryAutoConfiguration.class,
+  DispatcherServletAutoConfiguration.class,
+  WebMvcAutoConfiguration.class,
+  ValidationAutoConfiguration.class,
+  SecurityAutoConfiguration.class,
+  SecurityFilterAutoConfiguration.class
+})
+@Import({SessionFlowsApplication.Pages.class, SessionFlowsApplication.Wizard.class})
+class SessionFlowsApplication {
+  record Signup(
+      @Email String email,
+      @Pattern(regexp = "[a-z]+") String name,
+      @DecimalMin("18") Integer age,
+      @ISBN String book)
+      implements Serializable {}
+
+  static class Visits implements Serializable {
+    private int count;
+
+    public int next() {
+      return ++count;
+    }
+
+    @PreDestroy
+    public void forget() {
+      count = 0;
+    }
+  }
+
+  static class Endings extends AtomicInteger implements HttpSessionListener {
+    @Override
+    public void sessionDestroyed(HttpSessionEvent event) {
+      addAndGet(event.getSession().getAttribute("cart") == null ? 0 : 1);
+    }
+  }
+
+  @Bean
+  @SessionScope
+  Visits visits() {
+    return new Visits();
+  }
+
+  @Bean
+  Endings endings() {
+    return new Endings();
+  }
+
+  @Bean
+  HttpSessionEventPublisher sessionEvents() {
+    return new HttpSessionEventPublisher();
+  }
+
+  @Bean
+  UserDetailsService users() {
+    return name -> User.withUsername(name).password("{noop}secret").roles("USER").build();
+  }
+
+  /** Here a second login fails. In the other chain it ends the first. */
+  @Bean
+  @Order(1)
+  SecurityFilterChain strictSecurity(HttpSecurity http) throws Exception {
+    return http.securityMatcher("/strict/**")
+        .formLogin(
+            login -> login.loginPage("/strict/login").failureUrl("/refused").defaultSuccessUrl("/"))
+        .logout(logout -> logout.logoutUrl("/strict/logout"))
+        .sessionManagement(sessions -> sessions.maximumSessions(1).maxSessionsPreventsLogin(true))
+        .build();
+  }
+
+  @Bean
+  SecurityFilterChain security(HttpSecurity http) throws Exception {
+    return http.authorizeHttpRequests(
+            requests ->
+                requests.requestMatchers("/account").authenticated().anyRequest().permitAll())
+        .formLogin(Customizer.withDefaults())
+        .sessionManagement(sessions -> sessions.maximumSessions(1))
+        .build();
+  }
+
+  @Controller
+  static class Pages {
+    private final Visits visits;
+    private final Endings endings;
+
+    Pages(Visits visits, Endings endings) {
+      this.visits = visits;
+      this.endings = endings;
+    }
+
+    @GetMapping("/csrf")
+    @ResponseBody
+    String csrf(CsrfToken token) {
+      return token.getToken();
+    }
+
+    @GetMapping("/account")
+    @ResponseBody
+    String account(Principal user) {
+      return user.getName();
+    }
+
+    @PostMapping("/signup")
+    String signUp(
+        @Valid @ModelAttribute("signup") Signup signup,
+        BindingResult errors,
+        RedirectAttributes flash) {
+      flash.addFlashAttribute("errors", errors);
+      return "redirect:/signup";
+    }
+
+    @GetMapping("/signup")
+    @ResponseBody
+    String errors(Model model) {
+      return model.getAttribute("errors") instanceof BindingResult errors
+          ? errors.getFieldErrors().stream()
+              .map(error -> error.getCode())
+              .sorted()
+              .toList()
+              .toString()
+          : "none";
+    }
+
+    @GetMapping("/cart")
+    @ResponseBody
+    String add(HttpSession session) {
+      if (session.getAttribute("cart") == null) {
+        session.setAttribute("cart", new AtomicInteger());
+      }
+      return "x".repeat(((AtomicInteger) session.getAttribute("cart")).incrementAndGet());
+    }
+
+    @GetMapping("/visits")
+    @ResponseBody
+    String visit() {
+      return "visit " + visits.next();
+    }
+
+    @GetMapping("/renew")
+    @ResponseBody
+    String renew(HttpServletRequest request) {
+      return "changed " + !request.getSession().getId().equals(request.changeSessionId());
+    }
+
+    @GetMapping("/end")
+    @ResponseBody
+    String end(HttpSession session) {
+      int before = endings.get();
+      session.invalidate();
+      return "ended " + (endings.get() - before);
+    }
+  }
+
+  @Controller
+  @SessionAttributes("steps")
+  static class Wizard {
+    @ModelAttribute("steps")
+    List<String> steps() {
+      return new ArrayList<>();
+    }
+
+    @GetMapping("/wizard")
+    String step(@ModelAttribute("steps") List<String> steps, SessionStatus status) {
+      steps.add("step");
+      if (steps.size() == 3) {
+        status.setComplete();
+      }
+      return "redirect:/step" + steps.size();
+    }
+  }
+}
