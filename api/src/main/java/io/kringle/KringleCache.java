@@ -80,7 +80,7 @@ public interface KringleCache<T> {
    *
    * @return fails with {@code TOO_LARGE}, without an effect, above {@link
    *     KringleCaches#MAX_VALUE_BYTES}, and with {@code OVERLOADED}, also without an effect, while
-   *     the values that wait to be stored fill a sixth of the heap. Fails with {@code NO_SPACE} if
+   *     the values that wait to be stored fill 5 % of the heap. Fails with {@code NO_SPACE} if
    *     evictions cannot make room for the value; the key is then invalidated
    */
   KringleFuture<Void> put(String key, T value);

@@ -1,6 +1,7 @@
 package io.kringle.replication;
 
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class LeaderMemory {
-  private static final int HEAP_DIVISOR = 10;
   private static final long SMALL_BYTES = 32 * 1024;
 
   /** Timers change states too, so all are measured again after this time. */
@@ -69,7 +69,7 @@ public final class LeaderMemory {
   /** Creates a budget of a tenth of the node's heap. */
   public LeaderMemory(World world) {
     this.world = world;
-    this.limit = world.maxHeapBytes() / HEAP_DIVISOR;
+    this.limit = HeapShares.LEADER_MEMORY.of(world.maxHeapBytes());
   }
 
   /** Estimates the heap of a string. */

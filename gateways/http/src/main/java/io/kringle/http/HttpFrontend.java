@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
+import io.kringle.common.HeapShares;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.RouteContext;
@@ -79,10 +80,14 @@ public final class HttpFrontend implements Frontend {
     AccessCheck access =
         new AccessCheck(
             authenticator(context, settings, at), AuthFailureLog.of(context), limits.connections());
-    StreamSlots slots = new StreamSlots(gateway.maxEventStreams(), limits.waitingBytes());
+    StreamSlots slots = new StreamSlots(gateway.maxEventStreams(), HeapShares.HTTP_EVENTS.bytes());
     RouteContext shared =
         new RouteContext(
-            context, settings, limits.maxTimeout(), new BodyReader(limits.waitingBytes()), slots);
+            context,
+            settings,
+            limits.maxTimeout(),
+            new BodyReader(HeapShares.HTTP_BODIES.bytes()),
+            slots);
     return HttpServer.start(
             at, limits.ofConnections(), tls, new HttpGateway(shared, browsers, access))
         .thenApply(server -> new Running(server, slots).withMeters(context.node().meters()));

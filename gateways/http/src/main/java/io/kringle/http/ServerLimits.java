@@ -1,5 +1,6 @@
 package io.kringle.http;
 
+import io.kringle.common.HeapShares;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.server.ConnectionLimits;
 import io.kringle.spi.GatewaySettings;
@@ -16,10 +17,8 @@ import java.util.stream.Stream;
  * @param idle the idle timeout of a connection; exceeds the heartbeat interval and any response
  *     time
  * @param responseTimeout a request without a response after this time gets 504
- * @param waitingBytes the memory budget of request bodies, and separately of queued events; unread
- *     responses may take twice as much
  */
-record ServerLimits(int connections, Duration idle, Duration responseTimeout, long waitingBytes) {
+record ServerLimits(int connections, Duration idle, Duration responseTimeout) {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MIN_IDLE = Duration.ofSeconds(60);
 
@@ -27,9 +26,6 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
   private static final Duration MARGIN = Duration.ofSeconds(5);
 
   private static final int HEARTBEATS = 3;
-
-  /** The share of the heap for request bodies, and again for the buffers of slow subscribers. */
-  private static final double HEAP_SHARE = 0.1;
 
   static ServerLimits of(GatewaySettings gateway, Duration storeTimeout) {
     Duration work = Collections.max(List.of(storeTimeout, gateway.timeout()));
@@ -41,10 +37,7 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
             .max(Duration::compareTo)
             .orElseThrow();
     return new ServerLimits(
-        gateway.maxEventStreams() + gateway.reservedConnections(),
-        idle,
-        idle.minus(MARGIN),
-        (long) (HEAP_SHARE * Runtime.getRuntime().maxMemory()));
+        gateway.maxEventStreams() + gateway.reservedConnections(), idle, idle.minus(MARGIN));
   }
 
   Duration maxTimeout() {
@@ -53,6 +46,11 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
 
   ConnectionLimits ofConnections() {
     return new ConnectionLimits(
-        connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, responseTimeout, 2 * waitingBytes);
+        connections,
+        HEAD_TIMEOUT,
+        idle,
+        BodyReader.TIMEOUT,
+        responseTimeout,
+        HeapShares.HTTP_RESPONSES.bytes());
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.store.http;
 
+import io.kringle.common.HeapShares;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Turns;
 import io.kringle.http.server.Response;
@@ -12,9 +13,7 @@ import java.util.function.Supplier;
  * weighted by the most that it may read.
  */
 final class BulkReads {
-  private static final int HEAP_DIVISOR = 4;
-
-  private final Turns turns = new Turns(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+  private final Turns turns = new Turns(HeapShares.HTTP_BULK_READS.bytes());
 
   private BulkReads() {}
 

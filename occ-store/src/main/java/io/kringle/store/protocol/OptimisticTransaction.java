@@ -4,6 +4,7 @@ import io.kringle.DurationText;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions;
@@ -177,7 +178,7 @@ final class OptimisticTransaction<T> {
       if (hasEnded) {
         return Optional.empty();
       }
-      if (load.bytes + more > TransactionLoad.MAX_BYTES) {
+      if (load.bytes + more > HeapShares.TRANSACTIONS.of(store.world.maxHeapBytes())) {
         String reason = "running transactions already hold %d bytes of values; retry later";
         return Optional.of(Failure.of(Failure.Kind.OVERLOADED, reason.formatted(load.bytes)));
       }

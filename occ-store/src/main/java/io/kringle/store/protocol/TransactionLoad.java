@@ -5,9 +5,6 @@ public final class TransactionLoad {
   /** Further transactions fail with {@code OVERLOADED}. */
   static final int MAX_RUNNING = 10_000;
 
-  /** The same, for the values that running transactions have read or are writing. */
-  static final long MAX_BYTES = 64L << 20;
-
   int running;
   long bytes;
   long commits;

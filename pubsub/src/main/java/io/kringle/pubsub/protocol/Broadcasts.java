@@ -4,6 +4,7 @@ import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -42,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * copy is expected. While 65 536 ids are remembered, a new broadcast is forwarded but not
  * delivered. An even later copy is detected until 65 536 more messages have arrived.
  *
- * <p>Payloads that await responses take at most 64 MiB. A broadcast beyond that is rejected, which
- * makes its sender's count a lower bound.
+ * <p>Payloads that await responses take a share of the heap. A broadcast beyond that is rejected,
+ * which makes its sender's count a lower bound.
  *
  * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
@@ -51,7 +52,6 @@ public final class Broadcasts {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
 
   private static final int MAX_SEEN_IDS = 65_536;
-  private static final long MAX_BYTES = 64L << 20;
 
   /** The approximate memory of a message besides its payload. */
   private static final int OVERHEAD = 512;
@@ -198,7 +198,11 @@ public final class Broadcasts {
   }
 
   private boolean isFull(Bytes payload) {
-    return bytesWaiting + payload.size() + OVERHEAD > MAX_BYTES;
+    return bytesWaiting + payload.size() + OVERHEAD > maxBytes();
+  }
+
+  private long maxBytes() {
+    return HeapShares.BROADCASTS.of(world.maxHeapBytes());
   }
 
   private MessageId nextId() {
@@ -305,7 +309,7 @@ public final class Broadcasts {
   public void checkInvariants() {
     known.checkInvariants();
     Invariant.holds(
-        bytesWaiting >= 0 && bytesWaiting <= MAX_BYTES,
+        bytesWaiting >= 0 && bytesWaiting <= maxBytes(),
         "the byte count of pending broadcasts is out of bounds",
         bytesWaiting);
   }

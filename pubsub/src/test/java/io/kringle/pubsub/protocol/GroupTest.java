@@ -91,7 +91,7 @@ class GroupTest {
 
   @Test
   void groupsAreRefusedBeforeTheirBookkeepingFillsASmallHeap() {
-    Cluster cluster = Cluster.withHeap(1, 1, 1_000_000);
+    Cluster cluster = Cluster.withHeap(1, 1, 2_500_000);
     List<Worker> workers = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       workers.add(cluster.nodes.get(0).join(TOPIC, GROUP + i, OPTIONS));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
@@ -315,10 +316,11 @@ final class WatchTest {
   }
 
   @Test
-  void slowListenersHoldATenthOfTheHeapAtMostAndSmallChangesPassThem() {
+  void slowListenersHoldTheirShareOfTheHeapAtMostAndSmallChangesPassThem() {
     grow(1);
     Cluster.Node node = cluster.node(0);
-    int size = 800_000;
+    long share = HeapShares.WATCHES.of(node.world.maxHeapBytes());
+    int size = (int) (share / 67);
     node.put("large", "x".repeat(size));
     node.put("small", "x");
     List<WatchObserver> slow = new ArrayList<>();
@@ -331,7 +333,7 @@ final class WatchTest {
     cluster.run(SOON);
 
     long served = slow.stream().filter(each -> each.isCurrent).count();
-    assertThat(served * size).isBetween(1L, node.world.maxHeapBytes() / 10);
+    assertThat(served * size).isBetween(1L, share);
     assertThat(other.value("small")).isEqualTo("x");
 
     node.world.after(Duration.ZERO, () -> slow.subList(0, 20).forEach(WatchObserver::beQuickAgain));

@@ -6,16 +6,23 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures;
 import io.kringle.checks.knot.family.Child;
 import io.kringle.checks.knot.family.Parent;
+import io.kringle.common.HeapShares;
 import io.kringle.node.fixture.NodeThatKnowsInternals;
 import io.kringle.node.fixture.NodeThatKnowsLogback;
+import io.kringle.node.fixture.OwnHeapBudget;
 import io.kringle.pubsub.fixture.TopicThatKnowsTheStore;
 import io.kringle.replication.internal.consensus.fixture.ConsensusThatKnowsADuty;
 import io.kringle.ring.World;
@@ -380,6 +387,43 @@ final class ArchitectureTest {
         .should()
         .callMethod(World.class, "wallClock")
         .check(KRINGLE);
+  }
+
+  /** These need the whole heap: to size the records, to offer it to handlers, or to pass it on. */
+  private static final ArchRule BUDGETS_COME_FROM_ONE_TABLE =
+      noClasses()
+          .that()
+          .areNotAssignableTo(World.class)
+          .and()
+          .haveNameNotMatching(
+              ".*[.](HeapShares|StorageOpener|MemoryStorage|HeapUsage|Capacity)([$].*)?")
+          .should(
+              new ArchCondition<>("read the size of the heap without taking a listed share") {
+                @Override
+                public void check(JavaClass type, ConditionEvents events) {
+                  for (JavaMethodCall call : type.getMethodCallsFromSelf()) {
+                    boolean takesShare =
+                        call.getOrigin().getFieldAccesses().stream()
+                            .anyMatch(use -> use.getTargetOwner().isEquivalentTo(HeapShares.class));
+                    if (call.getName().equals("maxMemory")
+                        || (call.getName().equals("maxHeapBytes") && !takesShare)) {
+                      events.add(SimpleConditionEvent.satisfied(call, call.getDescription()));
+                    }
+                  }
+                }
+              });
+
+  @Test
+  void everyBudgetOfTheHeapComesFromHeapShares() {
+    BUDGETS_COME_FROM_ONE_TABLE.check(KRINGLE);
+  }
+
+  @Test
+  void detectsBudgetsThatBypassHeapShares() {
+    JavaClasses broken = new ClassFileImporter().importClasses(OwnHeapBudget.class);
+
+    assertThat(BUDGETS_COME_FROM_ONE_TABLE.evaluate(broken).getFailureReport().toString())
+        .contains("maxMemory", "maxHeapBytes");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.kringle.http.route;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.Kringle;
+import io.kringle.common.HeapShares;
 import io.kringle.common.access.Grant;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
@@ -110,10 +111,7 @@ public record Request(
   }
 
   private static final class ValueReads {
-    private static final int HEAP_DIVISOR = 4;
-
     final Turns turns =
-        new Turns(
-            Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, Optional.of(Duration.ofSeconds(1)));
+        new Turns(HeapShares.HTTP_VALUE_READS.bytes(), Optional.of(Duration.ofSeconds(1)));
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import io.kringle.KringleException;
 import io.kringle.codec.KryoCodec;
+import io.kringle.common.HeapShares;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
@@ -50,7 +51,7 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
         new StorageOptions(
             config.durability(),
             settings.reserveBytes(),
-            (long) (Runtime.getRuntime().maxMemory() * settings.memoryShare()),
+            (long) (HeapShares.maxHeapBytes() * settings.memoryShare()),
             settings.engineSettings(),
             steps);
     try {

@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
@@ -92,7 +93,7 @@ final class ActorWorld implements World {
 
   @Override
   public long maxHeapBytes() {
-    return Runtime.getRuntime().maxMemory();
+    return HeapShares.maxHeapBytes();
   }
 
   @Override

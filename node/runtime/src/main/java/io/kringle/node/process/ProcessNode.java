@@ -192,10 +192,7 @@ final class ProcessNode implements NodeInstance {
     CompletionStage<TcpTransport> bound =
         TcpTransport.bind(
             runtime.loop(),
-            new TcpConfig(
-                listen,
-                config.transport().limits(Runtime.getRuntime().maxMemory()),
-                TcpConfig.Timeouts.DEFAULT),
+            new TcpConfig(listen, config.transport().limits(), TcpConfig.Timeouts.DEFAULT),
             identity,
             new RingIdSource() {
               @Override

@@ -174,7 +174,7 @@ class NodeConfigTest {
 
     assertThat(config.layers()).isEqualTo(StackConfig.DEFAULT);
     assertThat(config.storage().engineSettings()).containsExactly(RocksMemory.DEFAULT);
-    assertThat(config.transport().limits(1 << 30))
+    assertThat(config.transport().limits())
         .usingRecursiveComparison()
         .ignoringFields("maxQueuedInAll")
         .isEqualTo(TcpConfig.Limits.DEFAULT);

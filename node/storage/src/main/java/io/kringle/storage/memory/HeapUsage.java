@@ -1,6 +1,7 @@
 package io.kringle.storage.memory;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.HeapShares;
 import java.lang.management.ManagementFactory;
 
 /** Estimates how much heap the rows of in-memory tables take, assuming compressed references. */
@@ -45,7 +46,7 @@ final class HeapUsage {
   private static final class Collector {
     /** G1 aims for 2048 regions, so they exceed the minimum size in larger heaps. */
     static final boolean HAS_SMALL_REGIONS =
-        Runtime.getRuntime().maxMemory() < 4096L * MIN_G1_REGION
+        HeapShares.maxHeapBytes() < 4096L * MIN_G1_REGION
             && ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .anyMatch(bean -> bean.getName().startsWith("G1"));
   }

@@ -1,6 +1,7 @@
 package io.kringle.storage.memory;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
@@ -48,8 +49,7 @@ public final class MemoryStorage extends TableStorage {
   public MemoryStorage(Executor step, long limitBytes) {
     this.step = step;
     this.limitBytes = limitBytes;
-    this.hardLimitBytes =
-        limitBytes + (long) (Runtime.getRuntime().maxMemory() * REPLICATION_SHARE);
+    this.hardLimitBytes = limitBytes + (long) (HeapShares.maxHeapBytes() * REPLICATION_SHARE);
   }
 
   @Override

@@ -42,8 +42,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
 
     /** The defaults of {@code reference.conf}. */
     public static final Limits DEFAULT =
-        SettingsReader.defaults("transport.", TransportConfig.class)
-            .limits(Runtime.getRuntime().maxMemory());
+        SettingsReader.defaults("transport.", TransportConfig.class).limits();
 
     public Limits {
       if (maxFrameBytes < 1 || maxHandshakes < 1 || maxConnections < 1 || maxPerAddress < 1) {

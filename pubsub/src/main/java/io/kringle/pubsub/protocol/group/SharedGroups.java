@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
@@ -26,14 +27,12 @@ import java.util.function.Consumer;
 
 /**
  * Manages one node's part in consumer groups: its local consumers, and the dispatchers of the
- * groups that it leads. {@link TopicsConfig} bounds both, and the dispatchers share a tenth of the
+ * groups that it leads. {@link TopicsConfig} bounds both, and the dispatchers share a part of the
  * heap.
  *
  * <p>Invariant: exactly one timer runs while there are dispatchers.
  */
 public final class SharedGroups {
-  private static final int HEAP_DIVISOR = 10;
-
   /** The assumed heap of a dispatcher, and of the bookkeeping for each message in its window. */
   private static final int DISPATCHER_BYTES = 4 << 10;
 
@@ -138,7 +137,7 @@ public final class SharedGroups {
   }
 
   private long freeBytes() {
-    return context.world().maxHeapBytes() / HEAP_DIVISOR - reservedBytes;
+    return HeapShares.CONSUMER_GROUPS.of(context.world().maxHeapBytes()) - reservedBytes;
   }
 
   /** The later half of the memory is left for groups with the smallest window. */

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
@@ -16,13 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the topics that this node takes part in, and notifies them when the ring or their stored
- * messages change. There are at most {@link TopicsConfig#maxTopics} topics, in a tenth of the heap.
+ * messages change. There are at most {@link TopicsConfig#maxTopics} topics, in a share of the heap.
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */
 public final class TopicTable implements RingListener, Ledgers.Listener {
-  private static final int HEAP_DIVISOR = 10;
-
   /** The assumed heap of a topic without its messages. */
   private static final int TOPIC_BYTES = 2 << 10;
 
@@ -66,7 +65,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   }
 
   private long capacity() {
-    long affordable = context.world().maxHeapBytes() / HEAP_DIVISOR / TOPIC_BYTES;
+    long affordable = HeapShares.TOPICS.of(context.world().maxHeapBytes()) / TOPIC_BYTES;
     return Math.min(context.config().maxTopics(), affordable);
   }
 

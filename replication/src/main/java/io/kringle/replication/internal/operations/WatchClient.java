@@ -3,6 +3,7 @@ package io.kringle.replication.internal.operations;
 import io.kringle.Names;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
@@ -23,7 +24,6 @@ import java.util.stream.Stream;
 public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;
-  private static final int HEAP_DIVISOR = 10;
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -41,7 +41,7 @@ public final class WatchClient {
     this.node = client.node;
     this.client = client;
     this.tree = tree;
-    this.memory = new WatchMemory(node.world.maxHeapBytes() / HEAP_DIVISOR);
+    this.memory = new WatchMemory(HeapShares.WATCHES.of(node.world.maxHeapBytes()));
     this.renewal = new Alarm(node.world, this::renew);
     tree.onHints(hints -> List.copyOf(open).forEach(watch -> watch.onHints(hints)));
   }

@@ -5,6 +5,7 @@ import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Callbacks;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -63,8 +64,9 @@ public final class CachesLayer implements Layer {
     writes.send(put.key(), put, put.value().size(), TIMEOUT, done);
   }
 
-  public long maxHeapBytes() {
-    return host.world().maxHeapBytes();
+  /** Returns the size from which values that wait to be stored are rejected. */
+  public long maxPendingBytes() {
+    return HeapShares.CACHE_WRITES.of(host.world().maxHeapBytes());
   }
 
   /** Removes all entries of a cache, and counts them. */

@@ -39,7 +39,7 @@ final class LiveCaches implements KringleCaches, FeatureRuntime {
 
   @Override
   public void attach(ProtocolStack stack) {
-    pending.setHeap(stack.layer(CachesLayer.class).maxHeapBytes());
+    pending.setLimit(stack.layer(CachesLayer.class).maxPendingBytes());
   }
 
   @Override

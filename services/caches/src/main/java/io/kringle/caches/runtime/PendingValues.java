@@ -3,20 +3,19 @@ package io.kringle.caches.runtime;
 import io.kringle.KringleCaches;
 import io.kringle.KringleException;
 import io.kringle.caches.messages.CacheKey;
+import io.kringle.common.HeapShares;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the serialized values of a node that are not stored yet. Thread-safe. */
 final class PendingValues {
 
-  private static final int HEAP_DIVISOR = 6;
-
   private final AtomicLong bytes = new AtomicLong();
-  private volatile long maxBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+  private volatile long maxBytes = HeapShares.CACHE_WRITES.bytes();
 
-  /** Sets the heap of the node, which in a simulation is not that of the JVM. */
-  void setHeap(long heapBytes) {
-    maxBytes = heapBytes / HEAP_DIVISOR;
+  /** Sets the budget of the node, whose heap in a simulation is not that of the JVM. */
+  void setLimit(long bytes) {
+    maxBytes = bytes;
   }
 
   /** Counts a value, or returns why it cannot be sent. */
@@ -28,7 +27,7 @@ final class PendingValues {
     if (bytes.getAndAdd(size) >= maxBytes) {
       remove(size);
       String reason =
-          "cache values that wait to be stored fill a sixth of the heap; write fewer at a time";
+          "cache values that wait to be stored fill their share of the heap; write fewer at a time";
       return Optional.of(Rejections.of(KringleException.Kind.OVERLOADED, key, reason));
     }
     return Optional.empty();

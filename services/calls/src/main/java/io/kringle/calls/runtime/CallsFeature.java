@@ -4,6 +4,8 @@ import io.kringle.KringleClock;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
+import io.kringle.common.FairShare;
+import io.kringle.common.HeapShares;
 import io.kringle.common.access.Role;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
@@ -11,7 +13,6 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.admission.FairShare;
 import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
@@ -76,7 +77,9 @@ public final class CallsFeature implements Feature {
         context.handlers(),
         outgoing,
         new InFlightRequests(),
-        new FairShare(context.calls().limit(), limits.requestBytes()),
+        new FairShare(
+            context.calls().limit(),
+            Math.min(limits.requestBytes(), HeapShares.SERVICE_CALLS.bytes())),
         context.payloadTypes());
   }
 }

@@ -5,13 +5,14 @@ import io.kringle.CallOptions;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
-import io.kringle.node.spi.admission.FairShare;
 import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -106,7 +107,10 @@ final class ServiceDispatcher {
       MemberOnly memberOnly) {
     this.memberOnly = memberOnly;
     this.calls = calls;
-    this.share = new FairShare(limits.requests(), limits.requestBytes());
+    this.share =
+        new FairShare(
+            limits.requests(),
+            Math.min(limits.requestBytes(), HeapShares.SERVICE_REQUESTS.bytes()));
     this.admission = admission;
     this.nanos = nanos;
     this.results = results;

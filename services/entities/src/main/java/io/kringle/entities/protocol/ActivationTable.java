@@ -2,12 +2,14 @@ package io.kringle.entities.protocol;
 
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Scheduler;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Rejected;
-import io.kringle.node.spi.admission.FairShare;
+import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,12 +24,10 @@ import org.jspecify.annotations.Nullable;
  * least recently used first.
  *
  * <p>Invariants: an entity has at most one activation, until that has stopped. At most {@code
- * max-active} are not stopping. {@code cachedBytes} is the sum of theirs.
+ * max-active} are not stopping. {@code states} has the sum of their cached bytes.
  */
 final class ActivationTable {
   private static final int MAX_MESSAGES = 32_768;
-  private static final long MAX_MESSAGE_BYTES = 64 << 20;
-  private static final long MAX_CACHED_BYTES = 64 << 20;
   private static final int MAX_STOPPING = 4_096;
 
   /** The number of busy entities after which the search for an idle one ends. */
@@ -36,7 +36,7 @@ final class ActivationTable {
   /** The number of entities that one step examines for their idle timeout. */
   private static final int SWEEP_BATCH = 256;
 
-  final FairShare mailboxes = new FairShare(MAX_MESSAGES, MAX_MESSAGE_BYTES);
+  final FairShare mailboxes;
   private final Scheduler scheduler;
   private final EntitiesConfig config;
   private final Alarm sweep;
@@ -45,11 +45,18 @@ final class ActivationTable {
   private final Map<EntityId, Activation> active = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Map<EntityId, Activation> stopping = new LinkedHashMap<>();
-  private long cachedBytes;
+  private final long maxCachedBytes;
+
+  /** The cached bytes, by type. */
+  private final FairShare states;
+
   private Runnable onEmpty = () -> {};
 
-  ActivationTable(Scheduler scheduler, EntitiesConfig config) {
-    this.scheduler = scheduler;
+  ActivationTable(World world, EntitiesConfig config) {
+    mailboxes = new FairShare(MAX_MESSAGES, HeapShares.ENTITY_MAILBOXES.of(world.maxHeapBytes()));
+    maxCachedBytes = HeapShares.ENTITY_STATES.of(world.maxHeapBytes());
+    states = FairShare.ofStored(Long.MAX_VALUE, maxCachedBytes);
+    this.scheduler = world;
     this.config = config;
     sweep = new Alarm(scheduler, this::passivateIdle);
   }
@@ -85,11 +92,15 @@ final class ActivationTable {
     }
   }
 
-  /** Records the size of a busy entity's state, and returns whether all states fit. */
+  /**
+   * Records the size of a busy entity's state, and returns whether it fits. Idle entities make room
+   * for any type. If busy ones fill the cache, a type still gets its share.
+   */
   boolean resize(Activation activation, long bytes) {
-    cachedBytes += bytes - activation.cachedBytes;
+    String type = activation.entity.type();
+    states.add(type, 0, bytes - activation.cachedBytes);
     activation.cachedBytes = bytes;
-    return evictWhile(() -> cachedBytes > MAX_CACHED_BYTES);
+    return evictWhile(() -> states.bytes() > maxCachedBytes) || states.admits(type);
   }
 
   private boolean evictWhile(BooleanSupplier isFull) {
@@ -154,7 +165,7 @@ final class ActivationTable {
   /** Forgets an activation that has ended. Call it once. */
   void remove(Activation activation) {
     (activation.isStopping ? stopping : active).remove(activation.entity);
-    cachedBytes -= activation.cachedBytes;
+    states.add(activation.entity.type(), 0, -activation.cachedBytes);
     if (stopping.isEmpty()) {
       Runnable then = onEmpty;
       onEmpty = () -> {};
@@ -170,7 +181,7 @@ final class ActivationTable {
   void checkInvariants() {
     Invariant.holds(active.size() <= config.maxActive(), "too many entities are active");
     Invariant.holds(
-        !active.isEmpty() || !stopping.isEmpty() || cachedBytes == 0,
+        !active.isEmpty() || !stopping.isEmpty() || states.bytes() == 0,
         "states are counted although no entity is active");
   }
 }

@@ -5,6 +5,8 @@ import io.kringle.KringleFuture;
 import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
@@ -12,7 +14,6 @@ import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.admission.FairShare;
 import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.json.ServiceErrors;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Takes commands from the application's threads to the node, within limits. Thread-safe. */
 final class OutgoingCommands {
-  private static final long MAX_BYTES = 64 << 20;
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   final CallQueue calls;
@@ -36,7 +36,7 @@ final class OutgoingCommands {
   OutgoingCommands(CallQueue calls, PayloadTypes types) {
     this.types = types;
     this.calls = calls;
-    share = new FairShare(calls.limit(), MAX_BYTES);
+    share = new FairShare(calls.limit(), HeapShares.ENTITY_COMMANDS.bytes());
   }
 
   /** Completes when the commands that were sent so far have ended. */

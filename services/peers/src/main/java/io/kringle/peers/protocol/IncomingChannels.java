@@ -5,6 +5,7 @@ import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
 import io.kringle.KringlePeers;
 import io.kringle.common.Bytes;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -41,6 +42,7 @@ final class IncomingChannels {
   private final World world;
   private final PeerDialer dialer;
   private final PeersConfig config;
+  private final long maxBytes;
   private final PayloadHandler handler;
   private final Map<Id, Sender> senders = new LinkedHashMap<>();
   private int count;
@@ -58,6 +60,7 @@ final class IncomingChannels {
     this.world = world;
     this.dialer = dialer;
     this.config = config;
+    maxBytes = Math.min(config.maxBufferBytes(), HeapShares.PEER_MESSAGES.of(world.maxHeapBytes()));
     this.handler = handler;
   }
 
@@ -187,8 +190,7 @@ final class IncomingChannels {
 
     /** Whether the given multiple of the memory limits is reached. */
     boolean isFull(int factor) {
-      return bytes / factor >= config.maxBufferBytes()
-          || sender.bytes * PEER_SHARE / factor >= config.maxBufferBytes();
+      return bytes / factor >= maxBytes || sender.bytes * PEER_SHARE / factor >= maxBytes;
     }
 
     void charge(long forQueue, long forOutcomes) {

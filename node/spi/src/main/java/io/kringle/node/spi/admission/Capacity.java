@@ -1,6 +1,7 @@
 package io.kringle.node.spi.admission;
 
 import io.kringle.ResourceRequest;
+import io.kringle.common.HeapShares;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +12,7 @@ public record Capacity(Map<String, Double> declared) {
 
   /** Resolves the settings for this process. */
   public static Capacity of(Capacity.Settings settings) {
-    Runtime process = Runtime.getRuntime();
-    return of(settings, process.availableProcessors(), process.maxMemory());
+    return of(settings, Runtime.getRuntime().availableProcessors(), HeapShares.maxHeapBytes());
   }
 
   /** Resolves the settings for a processor count and a maximum heap size in bytes. */

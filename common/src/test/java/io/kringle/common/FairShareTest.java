@@ -1,4 +1,4 @@
-package io.kringle.node.spi.admission;
+package io.kringle.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,5 +49,32 @@ final class FairShareTest {
     IntStream.range(0, 4).forEach(i -> share.release("a", 100));
     assertThat(share.requests()).isZero();
     assertThat(takeAll("a", 100)).isEqualTo(4);
+  }
+
+  private static int fill(FairShare stored, String user) {
+    int items = 0;
+    for (; stored.admits(user); items++) {
+      stored.add(user, 1, 0);
+    }
+    return items;
+  }
+
+  @Test
+  void aUserStoresThreeQuartersOfWhatIsFreeAndAnonymousCallersTheRest() {
+    FairShare stored = FairShare.ofStored(64, 1_000);
+
+    assertThat(fill(stored, "a")).isEqualTo(48);
+    assertThat(fill(stored, "b")).isEqualTo(12);
+    assertThat(fill(stored, FairShare.ANONYMOUS)).isEqualTo(4);
+    assertThat(stored.largest()).contains(new FairShare.Largest("a", 75, true));
+  }
+
+  @Test
+  void whatAUserInheritsBeyondItsShareDoesNotCountAgainstOthers() {
+    FairShare stored = FairShare.ofStored(64, 1_000);
+    stored.add("a", 100, 2_000);
+
+    assertThat(stored.admits("a")).isFalse();
+    assertThat(fill(stored, "b")).isEqualTo(12);
   }
 }
