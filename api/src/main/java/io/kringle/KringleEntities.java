@@ -38,4 +38,44 @@ public interface KringleEntities {
    * be asked. A client sees only the types that its token may monitor.
    */
   KringleFuture<List<EntityTypeStatus>> list();
+
+  /**
+   * Returns the timers and undelivered messages of a durable entity; none if it does not exist. A
+   * client needs the role {@code read}.
+   *
+   * <p>This method and those that drop or purge call no handler, so they also work if the handler
+   * is blocked or the type is not registered. They do not affect actors. They fail with {@code
+   * INVALID} if a name is invalid, and a change may have happened after {@code TIMEOUT} or {@code
+   * OUTCOME_UNKNOWN}.
+   *
+   * @param type the name of the type
+   */
+  KringleFuture<EntityBacklog> backlog(String type, String key);
+
+  /** Cancels a timer, and returns whether it was running. A client needs the role {@code admin}. */
+  KringleFuture<Boolean> dropTimer(String type, String key, String name);
+
+  /**
+   * Removes a message from its sender's outbox, so that the later ones can be delivered, and
+   * returns whether it was there. A receiver that has already read the message may still handle it.
+   * Fails with {@code REFUSED} unless it is the oldest message to its receiver. A client needs the
+   * role {@code admin}.
+   *
+   * @param key the key of the sender
+   */
+  KringleFuture<Boolean> dropMessage(String type, String key, long id);
+
+  /**
+   * Deletes the state, timers and undelivered messages of a durable entity, atomically, and returns
+   * whether it had any. A later command or message starts from the initial state. The entity still
+   * recognizes the retries of earlier commands. A client needs the role {@code admin}.
+   */
+  KringleFuture<Boolean> purge(String type, String key);
+
+  /**
+   * {@linkplain #purge Purges} all durable entities of a type one by one, and returns how many had
+   * anything to delete. Entities that get a command or a message meanwhile may remain. After a
+   * failure, some may have been purged. A client needs the role {@code admin}.
+   */
+  KringleFuture<Long> purgeType(String type);
 }

@@ -3,6 +3,7 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.DurableEntity;
+import io.kringle.EntityBacklog;
 import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
@@ -14,6 +15,8 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -40,11 +43,14 @@ class EntityCommandTest {
     return printed.toString(StandardCharsets.UTF_8).strip();
   }
 
-  /** Zero sends a message that cannot be delivered. */
+  /** Zero sends a message that cannot be delivered, and a negative amount starts a timer. */
   private static EntityEffect<Long, Long, Long> add(
       Long sum, Long amount, EntityEffect<Long, Long, Long> effect) {
     if (amount > 100) {
       throw new ServiceException("too-much", 100);
+    }
+    if (amount < 0) {
+      return effect.startTimer("later", Duration.ofHours(1), -amount);
     }
     return amount == 0
         ? effect.send(ABSENT, "k", sum)
@@ -74,6 +80,35 @@ class EntityCommandTest {
       Await.await()
           .untilAsserted(
               () -> assertThat(run(node, Exit.FAILED, "status")).contains("is stuck", "absent"));
+    }
+  }
+
+  @Test
+  void timersAndMessagesAreListedAndDroppedAndEntitiesArePurged() {
+    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      node.entities().register(DurableEntity.of(SUM, Long.class, 0L, EntityCommandTest::add));
+      for (String command : List.of("a/1 0", "a/1 0", "a/1 -7", "b 1", "c -1")) {
+        run(node, Exit.DONE, "entity tell sum " + command);
+      }
+      List<EntityBacklog.Message> messages =
+          node.entities().backlog("sum", "a/1").await().messages();
+      long first = messages.get(0).id();
+
+      assertThat(run(node, Exit.DONE, "entity backlog sum a/1"))
+          .containsPattern("\nlater .* 7\n")
+          .containsPattern("\n" + first + " +absent +k ");
+      assertThat(run(node, Exit.DONE, "entity backlog sum a/1 --json"))
+          .contains("\"id\":\"" + first + "\"", "\"command\":{\"value\":\"7\"}");
+      run(node, Exit.FAILED, "entity drop-message sum a/1 " + messages.get(1).id());
+      run(node, Exit.DONE, "entity drop-message sum a/1 " + first);
+      run(node, Exit.NOT_FOUND, "entity drop-message sum a/1 " + first);
+      run(node, Exit.DONE, "entity drop-timer sum a/1 later");
+      run(node, Exit.NOT_FOUND, "entity drop-timer sum a/1 later");
+      run(node, Exit.DONE, "entity purge sum a/1");
+      run(node, Exit.NOT_FOUND, "entity purge sum a/1");
+      assertThat(run(node, Exit.DONE, "entity backlog sum a/1"))
+          .contains("no timers", "no messages");
+      assertThat(run(node, Exit.DONE, "entity purge-type sum")).isEqualTo("2 purged");
     }
   }
 }

@@ -21,8 +21,16 @@ import java.util.Optional;
  * @param limit the maximum number of records, 1 to {@value #MAX_LIMIT}
  * @param keysOnly whether each record has a value of zero bytes in place of its own
  * @param skipped the ids to leave out, as ranges that do not touch each other
+ * @param withAlarms whether a scan of keys only also lists the records without a value whose
+ *     {@linkplain Edit.Attach attachment} has an alarm. Only for members
  */
-public record KeyScan(String prefix, String from, int limit, boolean keysOnly, List<Arc> skipped) {
+public record KeyScan(
+    String prefix,
+    String from,
+    int limit,
+    boolean keysOnly,
+    List<Arc> skipped,
+    boolean withAlarms) {
   /** The maximum page size. */
   public static final int MAX_LIMIT = 1_000;
 
@@ -36,6 +44,11 @@ public record KeyScan(String prefix, String from, int limit, boolean keysOnly, L
       throw new IllegalArgumentException(
           "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
     }
+  }
+
+  /** Creates a scan of the records that have a value. */
+  public KeyScan(String prefix, String from, int limit, boolean keysOnly, List<Arc> skipped) {
+    this(prefix, from, limit, keysOnly, skipped, false);
   }
 
   /** Creates a scan of all ids. */

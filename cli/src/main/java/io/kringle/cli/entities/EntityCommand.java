@@ -1,6 +1,7 @@
 package io.kringle.cli.entities;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.DurationText;
 import io.kringle.EntityType;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
@@ -9,6 +10,7 @@ import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.TextTable;
 import io.kringle.entities.http.EntityJson;
 import io.kringle.entities.http.EntityPaths;
+import io.kringle.http.model.JsonBytes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -17,17 +19,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sends commands to entities, and lists their types. */
-@Command(name = "entity", description = "Send commands to entities, and list their types.")
+/** Sends commands to entities, and lists, inspects and purges them. */
+@Command(
+    name = "entity",
+    description = "Send commands to entities, and list, inspect and purge them.")
 public final class EntityCommand {
-  /** The arguments that {@code ask} and {@code tell} share. */
-  static final class Call {
+  private static final int MAX_SHOWN_CHARACTERS = 60;
+
+  /** The arguments that name an entity. */
+  static class Address {
     @Parameters(index = "0", paramLabel = "TYPE", description = "The type of the entity.")
     String type = "";
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key: 1 to 512 bytes of UTF-8.")
     String key = "";
+  }
 
+  /** The arguments that {@code ask} and {@code tell} share. */
+  static final class Call extends Address {
     @Parameters(
         index = "2",
         arity = "0..1",
@@ -101,5 +110,80 @@ public final class EntityCommand {
           type.largestMailbox());
     }
     return listing.types().isEmpty() ? "no entity types" : table.toString();
+  }
+
+  @Command(description = "List the timers and undelivered messages of a durable entity.")
+  void backlog(@Mixin ClientOptions node, @Mixin Address entity) {
+    node.print(
+        node.client().get(EntityPaths.ENTITY, entity.type, entity.key),
+        EntityJson.Backlog.class,
+        EntityCommand::formatBacklog);
+  }
+
+  private static String formatBacklog(EntityJson.Backlog backlog) {
+    TextTable timers = new TextTable("TIMER", "DUE IN", "COMMAND");
+    for (EntityJson.Timer timer : backlog.timers()) {
+      timers.add(timer.name(), time(timer.remainingMillis()), shown(timer.command()));
+    }
+    TextTable messages = new TextTable("MESSAGE", "TO TYPE", "TO KEY", "AGE", "COMMAND");
+    for (EntityJson.Outgoing each : backlog.messages()) {
+      messages.add(
+          each.id(), each.type(), each.key(), time(each.ageMillis()), shown(each.command()));
+    }
+    return (backlog.timers().isEmpty() ? "no timers" : timers.toString().stripTrailing())
+        + "\n\n"
+        + (backlog.messages().isEmpty() ? "no messages" : messages.toString());
+  }
+
+  private static String time(long millis) {
+    return DurationText.of(Duration.ofSeconds(millis / 1_000));
+  }
+
+  private static String shown(JsonBytes command) {
+    String text = command.value().orElse("(binary)");
+    return text.length() <= MAX_SHOWN_CHARACTERS
+        ? text
+        : text.substring(0, MAX_SHOWN_CHARACTERS) + "...";
+  }
+
+  @Command(name = "drop-timer", description = "Cancel a timer; exit 3 if it is not running.")
+  void dropTimer(
+      @Mixin ClientOptions node,
+      @Mixin Address entity,
+      @Parameters(index = "2", paramLabel = "NAME", description = "The name of the timer.")
+          String name) {
+    node.client().delete(EntityPaths.TIMER, entity.type, entity.key).param("name", name).send();
+    node.print(Map.of("dropped", true), "dropped");
+  }
+
+  @Command(
+      name = "drop-message",
+      description = "Drop the oldest undelivered message to a receiver; exit 3 if it is gone.")
+  void dropMessage(
+      @Mixin ClientOptions node,
+      @Mixin Address entity,
+      @Parameters(index = "2", paramLabel = "ID", description = "The id, from the backlog.")
+          long id) {
+    node.client().delete(EntityPaths.MESSAGE, entity.type, entity.key).param("id", id).send();
+    node.print(Map.of("dropped", true), "dropped");
+  }
+
+  @Command(
+      description =
+          "Delete the state, timers and undelivered messages of a durable entity; exit 3 if it has"
+              + " none.")
+  void purge(@Mixin ClientOptions node, @Mixin Address entity) {
+    node.client().delete(EntityPaths.ENTITY, entity.type, entity.key).send();
+    node.print(new EntityJson.Purged(1), "purged");
+  }
+
+  @Command(name = "purge-type", description = "Purge all durable entities of a type.")
+  void purgeType(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "TYPE", description = "The type of the entities.") String type) {
+    node.print(
+        node.client().post(EntityPaths.PURGE_TYPE, type).noTimeout(),
+        EntityJson.Purged.class,
+        result -> result.purged() + " purged");
   }
 }

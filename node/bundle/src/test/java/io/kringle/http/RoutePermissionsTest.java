@@ -72,6 +72,11 @@ class RoutePermissionsTest {
       GET /v1/services/{service} work
       GET /v1/entities monitor
       POST /v1/entities/{type}/{key...} publish
+      GET /v1/entities/{type}/{key...} read
+      DELETE /v1/entities/{type}/{key...} -
+      DELETE /v1/entity-timers/{type}/{key...} -
+      DELETE /v1/entity-messages/{type}/{key...} -
+      POST /v1/entity-types/{type}/purge -
       GET /v1/queues monitor
       GET /v1/queues/{queue} read
       PUT /v1/queues/{queue} -

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * Maintains a node's sorted index of the keys that have a value (ADR 41). In the background, it
  * removes the keys of dropped replicas.
  *
- * <p>Invariants: the index has every stored key with a value or an intent. If it has a key without
- * a record, it also has the marker {@code STALE}. Both hold after every batch.
+ * <p>Invariants: the index has every stored key with a value, an intent or an alarm. If it has a
+ * key without a record, it also has the marker {@code STALE}. Both hold after every batch.
  */
 public final class KeyIndex {
 
@@ -105,7 +105,7 @@ public final class KeyIndex {
   private boolean mayHaveValue(String key, Bytes record) {
     return !StorageKeys.isReserved(key)
         && RecordChecksum.open(node.codec, record)
-            .map(stored -> stored instanceof StoredState state && state.isIndexed())
+            .map(stored -> stored instanceof StoredState state && state.isInKeyIndex())
             .orElse(true);
   }
 

@@ -101,12 +101,26 @@ public sealed interface RecordMessage extends ClientMessage {
    * {@code to}. See {@link KeyScan}.
    */
   record ScanRequest(
-      Id id, Id to, String prefix, String from, int limit, boolean keysOnly, boolean countOnly)
+      Id id,
+      Id to,
+      String prefix,
+      String from,
+      int limit,
+      boolean keysOnly,
+      boolean countOnly,
+      boolean withAlarms)
       implements RecordMessage, SentOnce {
     public ScanRequest {
       FieldRanges.require(FieldRanges.validatePrefix(prefix));
       FieldRanges.require(FieldRanges.validateStart(from));
       Ranges.atLeast("a limit", 1, limit);
+      withAlarms &= keysOnly;
+    }
+
+    /** Creates a request for the records that have a value. */
+    public ScanRequest(
+        Id id, Id to, String prefix, String from, int limit, boolean keysOnly, boolean countOnly) {
+      this(id, to, prefix, from, limit, keysOnly, countOnly, false);
     }
   }
 

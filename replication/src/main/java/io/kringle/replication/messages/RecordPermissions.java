@@ -66,6 +66,9 @@ final class RecordPermissions {
 
   /** A deletion by prefix lists its keys. Over HTTP, its cursor reveals them too. */
   private static Requirement scan(ScanRequest scan) {
+    if (scan.withAlarms()) {
+      return Requirement.rule("for records that have a value", sender -> false);
+    }
     Requirement read = read(scan.prefix());
     return scan.keysOnly() && !scan.countOnly()
         ? Requirement.key(scan.prefix(), READ, WRITE).or(read)

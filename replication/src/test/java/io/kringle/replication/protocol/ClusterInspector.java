@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StoredState;
@@ -118,7 +119,11 @@ record ClusterInspector(Cluster cluster) {
                         stored ->
                             keys.contains(each.key())
                                 == (stored instanceof StoredState state
-                                    && state.value().isPresent()))
+                                    && (state.value().isPresent()
+                                        || state
+                                            .attachment()
+                                            .flatMap(Attachment::alarm)
+                                            .isPresent())))
                     .orElse(true));
   }
 

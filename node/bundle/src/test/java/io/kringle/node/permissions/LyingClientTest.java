@@ -331,6 +331,7 @@ class LyingClientTest {
         List.of(
             write,
             new RecordMessage.ReadAttached(entity.recordKey(), Records.Parts.ATTACHMENT),
+            new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, "entity.", "", 1, true, false, true),
             new EntityMessage.Wake(entity),
             new EntityMessage.Notify(entity, new EntityId("secret", "key")))) {
       assertFails(Failure.Kind.REFUSED, liar.ask(lie));

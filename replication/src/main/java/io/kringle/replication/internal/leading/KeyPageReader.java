@@ -60,7 +60,9 @@ final class KeyPageReader {
 
   private KeyWalk walk(BiPredicate<String, StoredState> each) {
     boolean withValues = !request.keysOnly() && !request.countOnly();
-    return new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
+    KeyWalk walk =
+        new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
+    return request.withAlarms() ? walk.withAlarms() : walk;
   }
 
   /**

@@ -40,6 +40,7 @@ final class KeyWalk {
   private final int limit;
   private final boolean withValues;
   private final BiPredicate<String, StoredState> each;
+  private Predicate<StoredState> isVisited = StoredState::isIndexed;
   private int keys;
   private int records;
   private int readBytes;
@@ -61,6 +62,12 @@ final class KeyWalk {
     this.limit = limit;
     this.withValues = withValues;
     this.each = each;
+  }
+
+  /** Makes the walk also visit the records that have an alarm and no value. Returns this. */
+  KeyWalk withAlarms() {
+    isVisited = StoredState::isInKeyIndex;
+    return this;
   }
 
   /**
@@ -120,7 +127,7 @@ final class KeyWalk {
       damaged = Optional.of(id);
       return false;
     }
-    return !state.get().isIndexed() || take(key, state.get());
+    return !isVisited.test(state.get()) || take(key, state.get());
   }
 
   private boolean take(String key, StoredState state) {

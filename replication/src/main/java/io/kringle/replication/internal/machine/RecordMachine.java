@@ -168,7 +168,7 @@ public final class RecordMachine {
       Optional<StoredState> state = current(id, tombstone.key());
       if (state.filter(each -> each.index() > index).isEmpty()) {
         // A corrupt record, or one that a replay has recreated, may be in the key index.
-        if (state.filter(each -> !each.isIndexed()).isEmpty()) {
+        if (state.filter(each -> !each.isInKeyIndex()).isEmpty()) {
           buffer.unindex(tombstone.key());
         }
         buffer.remove(id, tombstone.key());

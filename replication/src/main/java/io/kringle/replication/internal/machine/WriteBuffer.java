@@ -104,8 +104,8 @@ public final class WriteBuffer {
   /** Replaces a key-value record, and changes the key index to match. */
   void replace(Id id, String key, StoredState before, StoredState after) {
     put(id, key, after);
-    if (before.isIndexed() != after.isIndexed()) {
-      indexed.put(key, after.isIndexed());
+    if (before.isInKeyIndex() != after.isInKeyIndex()) {
+      indexed.put(key, after.isInKeyIndex());
     }
   }
 

@@ -141,7 +141,8 @@ final class ScanRounds {
             part.from(),
             scan.limit(),
             scan.keysOnly(),
-            countOnly),
+            countOnly,
+            scan.withAlarms()),
         deadline.getAsLong(),
         result -> onReply(part, result));
   }

@@ -135,7 +135,16 @@ public record StoredState(
 
   /** Whether the record matters even without a value, and so is neither collected nor omitted. */
   public boolean isPinned() {
-    return fence > 0 || (attachment.isPresent() && attachment.get().alarm().isPresent());
+    return fence > 0 || hasAlarm();
+  }
+
+  private boolean hasAlarm() {
+    return attachment.isPresent() && attachment.get().alarm().isPresent();
+  }
+
+  /** Whether the key index has the key, which a scan with alarms needs even without a value. */
+  public boolean isInKeyIndex() {
+    return isIndexed() || hasAlarm();
   }
 
   /** Returns the size of the attachment. */

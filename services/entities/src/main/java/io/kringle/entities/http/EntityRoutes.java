@@ -1,11 +1,16 @@
 package io.kringle.entities.http;
 
+import static io.kringle.common.access.Role.ADMIN;
 import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.common.access.Role.PUBLISH;
+import static io.kringle.common.access.Role.READ;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.text;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
+import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
@@ -24,7 +29,7 @@ import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The HTTP endpoints that send commands to entities, and list their types. */
+/** The HTTP endpoints that send commands to entities, and list, inspect and purge them. */
 public final class EntityRoutes implements RouteProvider {
   @Override
   public String tag() {
@@ -49,7 +54,37 @@ public final class EntityRoutes implements RouteProvider {
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
             .returns(Body.problem(ServiceErrorJson.class), 422)
-            .to(EntityRoutes::call));
+            .to(EntityRoutes::call),
+        get(
+                "getEntityBacklog",
+                EntityPaths.ENTITY,
+                READ,
+                "lists an [entity's](#entities) timers and undelivered messages")
+            .returns(EntityJson.Backlog.class)
+            .to(EntityRoutes::backlog),
+        delete(
+                "purgeEntity",
+                EntityPaths.ENTITY,
+                ADMIN,
+                "deletes an entity's state, timers and messages")
+            .statuses(204, 404)
+            .to(EntityRoutes::purge),
+        delete("dropEntityTimer", EntityPaths.TIMER, ADMIN, "cancels a timer of an entity")
+            .parameters(text("name").required())
+            .statuses(204, 404)
+            .to(EntityRoutes::dropTimer),
+        delete(
+                "dropEntityMessage",
+                EntityPaths.MESSAGE,
+                ADMIN,
+                "drops an undelivered message of an entity")
+            .parameters(text("id").required())
+            .statuses(204, 404, 409)
+            .to(EntityRoutes::dropMessage),
+        post("purgeEntityType", EntityPaths.PURGE_TYPE, ADMIN, "purges all entities of a type")
+            .longRunning()
+            .returns(EntityJson.Purged.class)
+            .to(EntityRoutes::purgeType));
   }
 
   private static CompletionStage<Response> list(Request request) {
@@ -84,5 +119,35 @@ public final class EntityRoutes implements RouteProvider {
   private static CallOptions options(Request request) {
     CallOptions timeout = CallOptions.timeout(request.timeout());
     return request.header("Idempotency-Key").map(timeout::idempotencyKey).orElse(timeout);
+  }
+
+  private static CompletionStage<Response> backlog(Request request, String type, String key) {
+    return Responses.ok(
+        request
+            .after(request.node().entities().backlog(type, key))
+            .thenApply(EntityJson.Backlog::of));
+  }
+
+  private static CompletionStage<Response> purge(Request request, String type, String key) {
+    return Responses.noContentOr404(
+        request.node().entities().purge(type, key), "the entity has no state, timers or messages");
+  }
+
+  private static CompletionStage<Response> dropTimer(Request request, String type, String key) {
+    String name = request.query().text("name").orElseThrow(() -> badRequest("name is missing"));
+    return Responses.noContentOr404(
+        request.node().entities().dropTimer(type, key, name), "the entity has no such timer");
+  }
+
+  private static CompletionStage<Response> dropMessage(Request request, String type, String key) {
+    long id = request.query().number("id").orElseThrow(() -> badRequest("id is missing"));
+    return Responses.noContentOr404(
+        conflicting(request.node().entities().dropMessage(type, key, id)),
+        "the entity has no such message");
+  }
+
+  private static CompletionStage<Response> purgeType(Request request, String type) {
+    return Responses.ok(
+        request.node().entities().purgeType(type).thenApply(EntityJson.Purged::new));
   }
 }

@@ -29,7 +29,12 @@ public record EntityId(String type, String key) {
 
   /** Returns the key of the record that holds a durable entity's state. */
   public String recordKey() {
-    return EntityType.STORE_PREFIX + type + '/' + key;
+    return recordPrefix(type) + key;
+  }
+
+  /** Returns the prefix of the records of a type. */
+  public static String recordPrefix(String type) {
+    return EntityType.STORE_PREFIX + type + '/';
   }
 
   /** Returns the position on the ring. It is that of the record, so the host is its leader. */

@@ -30,10 +30,31 @@ public final class EntityWireNumbers {
         .add(774, EntityMetadata.Outgoing.class)
         .add(775, EntityMetadata.Cursor.class)
         .add(776, EntityMetadata.Timer.class)
+        .addCarried(764, MaintenanceMessage.Inspect.class)
+        .addCarried(765, MaintenanceMessage.Backlog.class)
+        .addCarried(766, MaintenanceMessage.DropTimer.class)
+        .addCarried(767, MaintenanceMessage.DropMessage.class)
+        .addCarried(768, MaintenanceMessage.Purge.class)
+        .addCarried(769, MaintenanceMessage.Removed.class)
+        .addCarried(777, MaintenanceMessage.ListEntities.class)
+        .addCarried(778, MaintenanceMessage.Page.class)
+        .allowFromClients(
+            MaintenanceMessage.Inspect.class,
+            read -> Requirement.name(read.entity().type(), Role.READ))
+        .allowFromClients(MaintenanceMessage.DropTimer.class, EntityWireNumbers::removal)
+        .allowFromClients(MaintenanceMessage.DropMessage.class, EntityWireNumbers::removal)
+        .allowFromClients(MaintenanceMessage.Purge.class, EntityWireNumbers::removal)
+        .allowFromClients(
+            MaintenanceMessage.ListEntities.class,
+            list -> Requirement.name(list.type(), Role.ADMIN))
         // Any client may list the members that it can reach.
         .allowFromAllClients(EntityMessage.Locate.class)
         .allowFromClients(
             EntityMessage.Invoke.class,
             invoke -> Requirement.name(invoke.entity().type(), Role.PUBLISH));
+  }
+
+  private static Requirement removal(MaintenanceMessage.Removal request) {
+    return Requirement.name(request.entity().type(), Role.ADMIN);
   }
 }

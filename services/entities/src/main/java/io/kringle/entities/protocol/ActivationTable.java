@@ -145,6 +145,12 @@ final class ActivationTable {
     active.values().stream().filter(isUnwanted).toList().forEach(this::stop);
   }
 
+  void stopDurable(EntityId entity) {
+    if (use(entity) instanceof DurableActivation durable) {
+      stop(durable);
+    }
+  }
+
   /** Stops all activations, and runs a task when the last one is gone. */
   void stopAll(Runnable then) {
     stopIf(any -> true);

@@ -149,7 +149,18 @@ final class Draft {
     needsWrite = true;
   }
 
-  void removeTimers() {
+  /** Removes the state, the timers and the outbox, and returns whether there were any. */
+  boolean clear() {
+    boolean hasAny = state.isPresent() || !timers.isEmpty() || !outbox.isEmpty();
+    state = Optional.empty();
+    removeTimers();
+    outbox.forEach(message -> bytes -= message.bytes());
+    outbox.clear();
+    needsWrite |= hasAny;
+    return hasAny;
+  }
+
+  private void removeTimers() {
     List.copyOf(timers.keySet()).forEach(this::removeTimer);
   }
 

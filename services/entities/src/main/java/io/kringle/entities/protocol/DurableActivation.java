@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -244,8 +245,10 @@ final class DurableActivation extends Activation {
               conflict();
             }
           };
+      Snapshot after = output.snapshot();
+      Optional<Duration> alarm = after.alarm(after.metadata().clock());
       host.records()
-          .write(entity, version, output.snapshot(), type.contentType(), timeout(), then(written));
+          .write(entity, version, after, type.contentType(), alarm, timeout(), then(written));
     } else {
       phase = Phase.READING;
       Consumer<EntityRecords.Stored> validated =

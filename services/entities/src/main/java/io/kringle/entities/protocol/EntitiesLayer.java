@@ -9,11 +9,17 @@ import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.Locate;
 import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Wake;
+import io.kringle.entities.messages.MaintenanceMessage.DropMessage;
+import io.kringle.entities.messages.MaintenanceMessage.DropTimer;
+import io.kringle.entities.messages.MaintenanceMessage.Inspect;
+import io.kringle.entities.messages.MaintenanceMessage.ListEntities;
+import io.kringle.entities.messages.MaintenanceMessage.Purge;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.routing.Routing;
@@ -24,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -53,21 +60,18 @@ public final class EntitiesLayer implements Layer {
   public void start(TypeRegistry registry, Consumer<Runnable> inStep) {
     Routing routing = context.routing();
     EntityRecords records = new EntityRecords(context.records(), context.codec());
-    EntityHost local =
-        new EntityHost(
-            context.ring(),
-            new HostContext(context.world(), routing, records, table, warnings, inStep),
-            registry);
+    HostContext shared =
+        new HostContext(context.world(), routing, records, table, warnings, inStep);
+    Maintenance maintenance = new Maintenance(shared);
+    serve(maintenance);
+    EntityHost local = new EntityHost(context.ring(), shared, registry, maintenance);
     host = Optional.of(local);
     types = registry::names;
     activations = registry::activations;
     routing.onDeliver(Locate.class, (delivery, request, responder) -> local.locate(responder));
-    routing.onDeliver(
-        Invoke.class, (delivery, request, responder) -> local.invoke(request, responder::reply));
-    routing.onDeliver(
-        Notify.class, (delivery, request, responder) -> local.notified(request, responder::reply));
-    routing.onDeliver(
-        Wake.class, (delivery, request, responder) -> local.wake(request, responder::reply));
+    on(Invoke.class, local::invoke);
+    on(Notify.class, local::notified);
+    on(Wake.class, local::wake);
     context.records().onAlarm(local::alarm);
     context
         .ring()
@@ -93,6 +97,26 @@ public final class EntitiesLayer implements Layer {
   public void send(
       EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     client.send(entity, command, timeout, done);
+  }
+
+  private void serve(Maintenance maintenance) {
+    on(Inspect.class, maintenance::inspect);
+    on(ListEntities.class, maintenance::list);
+    on(DropTimer.class, maintenance::remove);
+    on(DropMessage.class, maintenance::remove);
+    on(Purge.class, maintenance::remove);
+  }
+
+  private <M extends Message> void on(Class<M> type, BiConsumer<M, Consumer<Message>> handler) {
+    context
+        .routing()
+        .onDeliver(
+            type, (delivery, request, responder) -> handler.accept(request, responder::reply));
+  }
+
+  /** Returns the operations that inspect and purge durable entities. */
+  public MaintenanceClient maintenance() {
+    return new MaintenanceClient(context.routing());
   }
 
   /** Passivates all entities of a type. */

@@ -30,9 +30,11 @@ final class EntityHost {
   private final HostContext context;
   private final ActivationTable table;
   private final TypeRegistry registry;
+  private final Maintenance maintenance;
   private boolean isStopping;
 
-  EntityHost(RingView ring, HostContext context, TypeRegistry registry) {
+  EntityHost(RingView ring, HostContext context, TypeRegistry registry, Maintenance maintenance) {
+    this.maintenance = maintenance;
     this.ring = ring;
     this.context = context;
     this.table = context.table();
@@ -108,6 +110,8 @@ final class EntityHost {
                   .formatted(ring.self(), Names.abbreviate(entity.type()))));
     } else if (mustBeDurable && (active != null || type instanceof HostedType.Actors)) {
       respond.accept(new Rejected(Failure.Kind.INVALID, entity + " is not durable"));
+    } else if (maintenance.isChanging(entity)) {
+      respond.accept(new Rejected(Failure.Kind.UNAVAILABLE, "an operator is changing it"));
     } else if (table.isStopping(entity)) {
       respond.accept(new Rejected(Failure.Kind.UNAVAILABLE, "it is still stopping"));
     } else {

@@ -6,13 +6,16 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMetadata;
+import io.kringle.entities.messages.MaintenanceMessage.Page;
 import io.kringle.replication.Edit;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Codec;
 import io.kringle.ring.MalformedMessageException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -21,12 +24,15 @@ record EntityRecords(Records records, Codec codec) {
   /** Outlasts the election of a leader. The callers' retries cover longer outages. */
   static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);
 
+  private static final int PAGE_SIZE = 256;
+
   /**
    * An entity as it is stored.
    *
    * @param time the entity's clock when it was read
    */
-  record Stored(long version, Snapshot snapshot, long time, int bytes) {}
+  record Stored(
+      long version, Snapshot snapshot, Optional<String> contentType, long time, int bytes) {}
 
   void read(EntityId entity, Records.Parts parts, Duration timeout, Consumer<Result<Stored>> done) {
     records.readAttached(
@@ -45,6 +51,7 @@ record EntityRecords(Records records, Codec codec) {
                     new Stored(
                         attached.record().version(),
                         new Snapshot(state, metadata),
+                        attached.record().contentType(),
                         metadata.clock() + attached.age().toMillis(),
                         state.map(Bytes::size).orElse(0) + attached.data().size())))
         .orElseGet(
@@ -67,12 +74,13 @@ record EntityRecords(Records records, Codec codec) {
     }
   }
 
-  /** Replaces one version of an entity. Its alarm counts from the clock of its metadata. */
+  /** Replaces one version of an entity, and its alarm. */
   void write(
       EntityId entity,
       long version,
       Snapshot snapshot,
       Optional<String> contentType,
+      Optional<Duration> alarm,
       Duration timeout,
       Consumer<Result<WriteOutcome>> done) {
     EntityMetadata metadata = snapshot.metadata();
@@ -84,9 +92,23 @@ record EntityRecords(Records records, Codec codec) {
             snapshot.state(),
             Optional.empty(),
             snapshot.state().isPresent() ? contentType : Optional.empty(),
-            Optional.of(new Edit.Attach(data, snapshot.alarm(metadata.clock()))),
+            Optional.of(new Edit.Attach(data, alarm)),
             0),
         timeout,
         done);
+  }
+
+  /** Lists the entities of a type that have a state or an alarm, as all with a backlog do. */
+  void list(String type, String from, Consumer<Result<Page>> done) {
+    records.scan(
+        new KeyScan(EntityId.recordPrefix(type), from, PAGE_SIZE, true, List.of(), true),
+        MAX_TIMEOUT,
+        result -> done.accept(result.map(EntityRecords::entities)));
+  }
+
+  private static Page entities(KeyScan.Page page) {
+    return new Page(
+        page.records().stream().flatMap(each -> EntityId.ofRecord(each.key()).stream()).toList(),
+        page.next());
   }
 }

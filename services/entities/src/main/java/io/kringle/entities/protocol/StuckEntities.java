@@ -26,11 +26,18 @@ final class StuckEntities {
     reports.putNewest(entity, new Report(problem, clock.now()));
   }
 
+  void clear(EntityId entity) {
+    reports.remove(entity);
+  }
+
   void health(HealthReport health) {
     reports.values().removeIf(report -> clock.now() - report.time() > RETENTION_NANOS);
     reports.forEach(
         (entity, report) ->
             health.action(
-                entity + " is stuck, and retries until its cause is fixed: " + report.problem()));
+                entity
+                    + " is stuck, and retries until its cause is fixed: "
+                    + report.problem()
+                    + "; to give up instead, see 'kringle entity backlog'"));
   }
 }

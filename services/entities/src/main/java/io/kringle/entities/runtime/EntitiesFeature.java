@@ -31,7 +31,7 @@ public final class EntitiesFeature implements Feature {
 
   @Override
   public List<String> operations() {
-    return List.of("entity");
+    return List.of("entity", "entity_manage");
   }
 
   @Override

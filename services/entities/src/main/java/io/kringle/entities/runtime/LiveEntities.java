@@ -2,6 +2,7 @@ package io.kringle.entities.runtime;
 
 import io.kringle.DurableEntity;
 import io.kringle.Entities;
+import io.kringle.EntityBacklog;
 import io.kringle.EntityDefinition;
 import io.kringle.EntityType;
 import io.kringle.EntityTypeStatus;
@@ -13,10 +14,18 @@ import io.kringle.Registration;
 import io.kringle.common.Result;
 import io.kringle.common.access.Role;
 import io.kringle.entities.ActorEntity;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.MaintenanceMessage.DropMessage;
+import io.kringle.entities.messages.MaintenanceMessage.DropTimer;
+import io.kringle.entities.messages.MaintenanceMessage.Inspect;
+import io.kringle.entities.messages.MaintenanceMessage.ListEntities;
+import io.kringle.entities.messages.MaintenanceMessage.Purge;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.entities.protocol.HostedType;
+import io.kringle.entities.protocol.MaintenanceClient;
 import io.kringle.entities.protocol.TypeRegistry;
 import io.kringle.entities.protocol.TypeReports;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -30,7 +39,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Implements {@link KringleEntities}: keeps the registered types, and creates references. */
 final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistry {
@@ -131,6 +143,48 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
         ring.reports().stream()
             .flatMap(node -> node.resources(TypeReports.KIND).stream())
             .toList());
+  }
+
+  @Override
+  public KringleFuture<EntityBacklog> backlog(String type, String key) {
+    return manage(() -> new Inspect(new EntityId(type, key)), client -> client::inspect);
+  }
+
+  @Override
+  public KringleFuture<Boolean> dropTimer(String type, String key, String name) {
+    return manage(() -> new DropTimer(new EntityId(type, key), name), client -> client::remove);
+  }
+
+  @Override
+  public KringleFuture<Boolean> dropMessage(String type, String key, long id) {
+    return manage(() -> new DropMessage(new EntityId(type, key), id), client -> client::remove);
+  }
+
+  @Override
+  public KringleFuture<Boolean> purge(String type, String key) {
+    return manage(() -> new Purge(new EntityId(type, key)), client -> client::remove);
+  }
+
+  @Override
+  public KringleFuture<Long> purgeType(String type) {
+    return manage(() -> new ListEntities(type, ""), client -> client::purgeType);
+  }
+
+  /** Creates a request on the caller's thread, which validates it, and sends it from the node. */
+  private <Q, T> KringleFuture<T> manage(
+      Supplier<Q> request,
+      Function<MaintenanceClient, BiConsumer<Q, Consumer<Result<T>>>> operation) {
+    CallQueue calls = context.calls();
+    return calls.validating(
+        () -> {
+          Q valid = request.get();
+          return calls.ask(
+              "entity_manage",
+              (stack, done) ->
+                  operation
+                      .apply(stack.layer(EntitiesLayer.class).maintenance())
+                      .accept(valid, done));
+        });
   }
 
   private HostedType adapt(EntityDefinition<?, ?> definition) {

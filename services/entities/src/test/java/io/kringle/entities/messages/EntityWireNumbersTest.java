@@ -15,7 +15,10 @@ final class EntityWireNumbersTest {
     assertThat(schema.types().values())
         .<Class<?>>map(type -> type)
         .containsAll(
-            Stream.of(EntityMessage.class.getDeclaredClasses()).filter(Class::isRecord).toList())
+            Stream.of(EntityMessage.class, MaintenanceMessage.class)
+                .flatMap(type -> Stream.of(type.getDeclaredClasses()))
+                .filter(Class::isRecord)
+                .toList())
         .contains(EntityMetadata.class.getDeclaredClasses());
     assertThat(schema.types().keySet()).allMatch(number -> number >= 750 && number < 780);
   }
