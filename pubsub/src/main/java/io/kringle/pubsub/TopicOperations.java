@@ -254,6 +254,9 @@ public interface TopicOperations {
     /** Returns the sequence number up to which all messages are acknowledged or reported missed. */
     long settled();
 
+    /** Returns the highest sequence number that this node knows to be published. */
+    long published();
+
     /**
      * Cancels the subscription; idempotent. When {@code done} runs, deliveries have stopped, and
      * the offset of a durable subscription has been committed if that was possible.

@@ -124,6 +124,7 @@ public final class Subscribers {
     private boolean isBeginning;
     private boolean cancelled;
     private int inFlight;
+    private long lastAtStart;
 
     private Local(
         Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
@@ -173,6 +174,7 @@ public final class Subscribers {
     private void connected(long last) {
       if (waiting != null && !isBeginning) {
         isBeginning = true;
+        lastAtStart = last;
         begin(last, waiting);
       }
     }
@@ -201,6 +203,11 @@ public final class Subscribers {
       return subscriber.epoch().isEmpty() && stored.offset().isPresent()
           ? OptionalInt.of(stored.epoch())
           : subscriber.epoch();
+    }
+
+    @Override
+    public long published() {
+      return Math.max(Math.max(lastAtStart, source.log().last()), next() - 1);
     }
 
     private int epoch() {

@@ -30,7 +30,11 @@ public record DurableState(
         continue;
       }
       DurableEntry entry = read.get();
-      long its = entry.term() == DurableEntry.ACQUIRE ? item.sequence() : entry.term();
+      // A term that has not begun would outrank all later acquisitions.
+      long its =
+          entry.term() == DurableEntry.ACQUIRE
+              ? item.sequence()
+              : Math.min(entry.term(), item.sequence());
       if (entry.offset() == DurableEntry.DELETED) {
         term = item.sequence();
         forgotten = term;

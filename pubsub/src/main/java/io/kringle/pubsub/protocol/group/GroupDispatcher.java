@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A message that has failed too often is dead-lettered before it counts as acknowledged.
  *   <li>One member holds a message at a time. The message is redelivered only after that member has
  *       rejected it, left, died, fallen silent or timed out.
+ *   <li>A message is neither claimed nor acknowledged before it is published.
  *   <li>First deliveries follow the order of the topic.
  *   <li>A new dispatcher delivers nothing until the members have had time to report their messages,
  *       unless the committed offset says that none is in flight.
@@ -246,9 +247,13 @@ final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
-  /** Leaves out the numbers that have referred to other messages since the member got them. */
+  /**
+   * Leaves out the numbers that have referred to other messages since the member got them, and
+   * those of future messages, which the group would skip.
+   */
   private List<Long> stillValid(List<Long> sequences, MemberReport report) {
-    long kept = epochs.lastKeptOf(report.epoch());
+    long published = subscription == null ? 0 : subscription.published();
+    long kept = Math.min(published, epochs.lastKeptOf(report.epoch()));
     return sequences.stream().filter(sequence -> sequence <= kept).toList();
   }
 
