@@ -1,5 +1,6 @@
 package io.kringle.sagas.protocol;
 
+import java.util.function.Function;
 import io.kringle.SagaState;
 import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
@@ -119,9 +120,7 @@ final class SagaLeader implements ServiceState {
   }
 
   Result<SagaAck> succeed(SagaMessage.ActionSucceeded success) {
-    return holder(success.ticket(), true)
-        .map(saga -> succeed(saga, success.result()))
-        .orElse(UNCHANGED);
+    return endAction(success.ticket(), saga -> succeed(saga, success.result()));
   }
 
   private Result<SagaAck> succeed(SagaRecord saga, Optional<Bytes> result) {
@@ -131,9 +130,18 @@ final class SagaLeader implements ServiceState {
   }
 
   Result<SagaAck> fail(SagaMessage.ActionFailed failure) {
-    return holder(failure.ticket(), true)
-        .map(saga -> store(saga.failed(failure.reason())))
-        .orElse(UNCHANGED);
+    return endAction(failure.ticket(), saga -> store(saga.failed(failure.reason())));
+  }
+
+  /** An action ends only after a task has begun it. */
+  private Result<SagaAck> endAction(Ticket ticket, Function<SagaRecord, Result<SagaAck>> end) {
+    Optional<SagaRecord> saga = holder(ticket, true);
+    if (saga.isPresent() && saga.get().task().isEmpty()) {
+      return Result.failed(
+          Failure.Kind.REFUSED,
+          "the current step of " + describe(saga.get()) + " has not begun; begin it first");
+    }
+    return saga.map(end).orElse(UNCHANGED);
   }
 
   Result<SagaAck> resolve(SagaMessage.ResolveSaga request) {
