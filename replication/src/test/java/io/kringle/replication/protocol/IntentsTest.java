@@ -1,5 +1,8 @@
 package io.kringle.replication.protocol;
 
+import java.util.stream.IntStream;
+import io.kringle.ring.Id;
+import io.kringle.ring.Arc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
@@ -400,6 +403,26 @@ final class IntentsTest {
 
     cluster.run(BOUND);
     assertThat(List.of(text(node().get("a")), text(node().get("b")))).containsOnly("old");
+  }
+
+  /** Each primary costs a request for each key, so few could use up the capacity of a node. */
+  @Test
+  void largeTransactionsAreRecoveredAFewAtATime() {
+    Arc arc = cluster.leaders().get(0).replica.range();
+    List<String> others =
+        IntStream.range(1, Transactions.MAX_KEYS).mapToObj(String::valueOf).toList();
+    IntStream.iterate(0, number -> number + 1)
+        .mapToObj(number -> "primary " + number)
+        .filter(key -> arc.contains(Id.ofKey(key)))
+        .limit(80)
+        .forEach(
+            key -> node().write(Write.of(key, new Edit.Prepare(ID, key, others, false)), BOUND));
+
+    assertThat(cluster.run(() -> recovered() > 0, BOUND)).isTrue();
+    cluster.run(MOMENT);
+    assertThat(recovered()).isLessThan(80);
+    cluster.run(BOUND);
+    assertThat(recovered()).isEqualTo(80);
   }
 
   /** Two keys, each its own primary or that of the other, get any two steps. */

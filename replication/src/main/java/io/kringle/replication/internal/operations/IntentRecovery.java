@@ -27,10 +27,14 @@ final class IntentRecovery {
   /** Further overdue intents wait for the next check. */
   private static final int MAX_RUNNING = 4_096;
 
+  /** The same for the other keys of primaries, each of which takes a request. */
+  private static final int MAX_OTHERS = 4_096;
+
   private final ReplicationContext node;
   private final RaftGroups groups;
   private final IntentRequests requests;
   private final Set<String> running = new HashSet<>();
+  private int runningOthers;
   private long recovered;
 
   IntentRecovery(ReplicationContext node, RaftGroups groups, IntentRequests requests) {
@@ -89,6 +93,7 @@ final class IntentRecovery {
     state
         .flatMap(StoredState::intent)
         .filter(intent -> isOverdue(replica.orElseThrow(), key))
+        .filter(intent -> runningOthers + intent.others().size() <= MAX_OTHERS)
         .ifPresentOrElse(
             intent -> recover(key, intent.transaction(), intent.primary(), intent.others()),
             () -> running.remove(key));
@@ -96,8 +101,10 @@ final class IntentRecovery {
 
   private void recover(String key, long transaction, String primary, List<String> others) {
     boolean isPrimary = key.equals(primary);
+    runningOthers += others.size();
     Consumer<Result<List<Boolean>>> done =
         result -> {
+          runningOthers -= others.size();
           running.remove(key);
           recovered += isPrimary && result.isOk() ? 1 : 0;
         };
