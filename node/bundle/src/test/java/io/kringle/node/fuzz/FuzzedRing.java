@@ -1,5 +1,6 @@
 package io.kringle.node.fuzz;
 
+import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -61,6 +62,7 @@ final class FuzzedRing {
   private static final long MAX_BYTES_PER_SECOND = 512L << 20;
   private static final int MAX_TRIES = 500;
   private static final int CONCURRENT_PAIRS = 40;
+  private static final int MAX_STEP_BYTES = 1_000;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final Simulation simulation;
@@ -72,6 +74,7 @@ final class FuzzedRing {
   private final List<Peer> hostile = new ArrayList<>();
   private final List<HostileClient> attackers = new ArrayList<>();
   private boolean isLearning;
+  private boolean isCompleting;
   private boolean isLying;
 
   FuzzedRing(RandomGenerator random) {
@@ -124,6 +127,9 @@ final class FuzzedRing {
       while (next.isPresent()) {
         delivered.add(next.get().getClass());
         noteKeys(next.get());
+        if (isCompleting && isSmall(message) && withoutStep().contains(next.get().getClass())) {
+          corpus.learnStep(message, Optional.empty());
+        }
         next = Corpus.body(next.get()).flatMap(body -> Corpus.decode(body.array()));
       }
     } else if (isLearning && (corpus.isHonestClient(from.id()) || corpus.isHonestClient(to.id()))) {
@@ -225,6 +231,29 @@ final class FuzzedRing {
     VICTIM.read(ring.node(random.nextInt(CLIENT + 1)));
     run(Duration.ofMillis(random.nextInt(200, 3_000)));
     attackers.forEach(HostileClient::checkResponses);
+  }
+
+  /** Forges a step for each request that the honest client has not sent, and returns the rest. */
+  List<Class<? extends Record>> completeSteps() {
+    isCompleting = true;
+    for (int i = 0; i < MAX_TRIES && !withoutStep().isEmpty(); i++) {
+      withoutStep().forEach(this::send);
+      run(Duration.ofMillis(10));
+    }
+    isCompleting = false;
+    return withoutStep();
+  }
+
+  private List<Class<? extends Record>> withoutStep() {
+    List<Corpus.Sample> steps = corpus.steps();
+    return HostileClient.CARRIED.stream()
+        .filter(type -> type != CollectionRequest.class)
+        .filter(type -> steps.stream().map(Corpus.Sample::message).noneMatch(type::isInstance))
+        .toList();
+  }
+
+  private static boolean isSmall(Message message) {
+    return message instanceof Hop hop && hop.body().size() <= MAX_STEP_BYTES;
   }
 
   /** Takes the steps of every protocol in every order, two at a time. */

@@ -35,7 +35,8 @@ final class HostileClient implements Inbound {
   static final List<Class<? extends Record>> TYPES =
       Corpus.SCHEMA.types().values().stream().filter(Corpus.SCHEMA::isAllowedFromClients).toList();
 
-  private static final List<Class<? extends Record>> CARRIED =
+  /** Those of them that travel inside requests and responses. */
+  static final List<Class<? extends Record>> CARRIED =
       TYPES.stream().filter(Corpus.SCHEMA::isCarried).toList();
 
   /** Shorter than anything that an honest client is granted and then renews. */

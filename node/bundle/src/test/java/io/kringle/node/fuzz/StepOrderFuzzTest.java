@@ -16,6 +16,7 @@ class StepOrderFuzzTest {
   private static FuzzedRing start() {
     FuzzedRing ring = new FuzzedRing(new SplittableRandom(Long.getLong("fuzz.seed", 1)));
     ring.startVictim();
+    assertThat(ring.completeSteps()).as("requests that are never replayed").isEmpty();
     return ring;
   }
 
