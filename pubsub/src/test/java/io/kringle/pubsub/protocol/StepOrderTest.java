@@ -72,7 +72,8 @@ class StepOrderTest {
     Peer honest = new Peer(Id.MAX, new Endpoint("host", 2), 1);
     Bytes early = new DurableEntry(1_000, 10, 0, hostile).encode();
     Bytes acquisition = new DurableEntry(DurableEntry.ACQUIRE, 10, 0, honest).encode();
-    List<Ledgers.Item> items = List.of(new Ledgers.Item(1, early), new Ledgers.Item(2, acquisition));
+    List<Ledgers.Item> items =
+        List.of(new Ledgers.Item(1, early), new Ledgers.Item(2, acquisition));
 
     assertThat(DurableState.of(new Ledgers.Page(1, 2, items)))
         .isEqualTo(new DurableState(2, 2, Optional.of(10L), 0, Optional.of(honest)));

@@ -1,8 +1,5 @@
 package io.kringle.replication.protocol;
 
-import java.util.stream.IntStream;
-import io.kringle.ring.Id;
-import io.kringle.ring.Arc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
@@ -26,11 +23,14 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

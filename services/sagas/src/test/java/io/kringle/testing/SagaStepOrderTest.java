@@ -1,7 +1,5 @@
 package io.kringle.testing;
 
-import io.kringle.replication.service.ServiceClient;
-import io.kringle.ring.Id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
@@ -11,6 +9,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;

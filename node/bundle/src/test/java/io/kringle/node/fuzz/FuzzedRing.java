@@ -1,6 +1,5 @@
 package io.kringle.node.fuzz;
 
-import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -15,6 +14,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.ring.Endpoint;

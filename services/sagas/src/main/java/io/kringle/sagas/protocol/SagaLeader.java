@@ -1,6 +1,5 @@
 package io.kringle.sagas.protocol;
 
-import java.util.function.Function;
 import io.kringle.SagaState;
 import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
@@ -28,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Coordinates all sagas that share a definition, moving each from step to step during one Raft

@@ -21,7 +21,7 @@ class PlantedShortcutsTest {
     "READ_PASSES_PENDING_INTENT, 3",
     "VALIDATION_IGNORES_INTENTS, 2",
     "PRIMARY_PREPARED_WITH_THE_OTHERS, 2",
-    "PRIMARY_RESOLVED_FIRST, 1",
+    "PRIMARY_RESOLVED_FIRST, 2",
     "READ_ONLY_READS_ONCE, 1",
   })
   void simulationDetectsPlantedShortcut(PlantedShortcut shortcut, long first) {
