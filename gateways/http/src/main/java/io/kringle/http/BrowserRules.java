@@ -148,9 +148,15 @@ final class BrowserRules {
         : response;
   }
 
-  /** Makes browsers trust the content type, and cache the response by origin. */
+  /**
+   * Makes browsers trust the content type, and cache the response by origin. The resource policy
+   * keeps another page from embedding it, as a script or an image; it does not affect CORS.
+   */
   static Response harden(Response response) {
-    return response.header("X-Content-Type-Options", "nosniff").header("Vary", ORIGIN);
+    return response
+        .header("X-Content-Type-Options", "nosniff")
+        .header("Cross-Origin-Resource-Policy", "same-origin")
+        .header("Vary", ORIGIN);
   }
 
   private boolean isAllowed(String origin, Optional<String> host) {

@@ -236,7 +236,9 @@ class BrowserRulesTest {
         "GET /healthz HTTP/7.0",
         "GET"
       })
-  void everyResponseHasNosniffHeader(String line) throws IOException {
-    assertThat(send(node, line, "Host: localhost")).contains("X-Content-Type-Options: nosniff\r\n");
+  void everyResponseForbidsSniffingAndEmbedding(String line) throws IOException {
+    assertThat(send(node, line, "Host: localhost"))
+        .contains(
+            "X-Content-Type-Options: nosniff\r\n", "Cross-Origin-Resource-Policy: same-origin\r\n");
   }
 }
