@@ -2,6 +2,7 @@ package io.kringle.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
@@ -96,8 +97,11 @@ final class KnownSettings {
   }
 
   static String where(ConfigValue value) {
-    String origin = value.origin().description();
-    return origin.replaceFirst("^file:", "").replaceFirst(": (\\d+)$", ", line $1");
+    return where(value.origin());
+  }
+
+  static String where(ConfigOrigin origin) {
+    return origin.description().replaceFirst("^file:", "").replaceFirst(": (\\d+)$", ", line $1");
   }
 
   /** Returns a "did you mean" suffix for an error message, or an empty string. */

@@ -116,7 +116,10 @@ public final class NodeSettings {
     return !Tokens.redact(text).equals(text);
   }
 
-  /** The error about a missing file would quote its name, and so put the secret into the log. */
+  /**
+   * The error about a missing file or an invalid value would quote it, and so put the secret into
+   * the log.
+   */
   private static void rejectMisplacedSecret(String name, ConfigValue value) {
     String text = String.valueOf(value.unwrapped());
     String setting = KnownSettings.ROOT + "." + name + " in ";
@@ -126,7 +129,7 @@ public final class NodeSettings {
               + KnownSettings.where(value)
               + " contains a key or certificate: save it in a file, and give the file's name");
     }
-    if (name.startsWith("security.") && containsToken(text)) {
+    if (!name.startsWith(TokenSettings.SECRET) && containsToken(text)) {
       throw new IllegalArgumentException(
           setting
               + KnownSettings.where(value)

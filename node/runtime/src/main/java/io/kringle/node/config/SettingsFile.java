@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -31,17 +32,40 @@ final class SettingsFile {
   /**
    * Returns the file's settings below {@code kringle}.
    *
-   * @throws IllegalArgumentException if the file is unreadable or has no such settings
-   * @throws ConfigException if it is not HOCON
+   * @throws IllegalArgumentException if the file is unreadable, is not HOCON, or has no such
+   *     settings
+   * @throws ConfigException if {@code kringle} is not an object
    */
   static Config read(Path file, KnownSettings known) {
-    Config all = parse(file).withFallback(location(file)).resolve();
+    Config all = resolve(file);
     refuseMisplaced(all, known);
     if (!all.hasPath(KnownSettings.ROOT)) {
       throw new IllegalArgumentException(
           "the configuration file " + file + " has no object kringle { … } with settings");
     }
     return all.getConfig(KnownSettings.ROOT);
+  }
+
+  /** The parser's message quotes the file, which may hold a secret. So it is not even the cause. */
+  private static Config resolve(Path file) {
+    try {
+      return parse(file).withFallback(location(file)).resolve();
+    } catch (ConfigException invalid) {
+      String place =
+          Optional.ofNullable(invalid.origin()).map(KnownSettings::where).orElse(file.toString());
+      throw new IllegalArgumentException(
+          "cannot parse the configuration file " + place + ": " + problem(invalid));
+    }
+  }
+
+  private static String problem(ConfigException invalid) {
+    if (invalid instanceof ConfigException.UnresolvedSubstitution) {
+      return "a substitution ${…} is undefined or refers to itself";
+    }
+    return invalid instanceof ConfigException.IO
+        ? "it is missing or unreadable"
+        : "it is not valid HOCON; check that it is the right file, that brackets and quotes are"
+            + " closed, and that values with characters such as ':' are in double quotes";
   }
 
   /** Defines <code>${CONFIG_DIR}</code>, so that a file can move with the files that it names. */

@@ -8,6 +8,8 @@ import io.kringle.node.process.NodeBuilder;
 import io.kringle.ring.Endpoint;
 import io.kringle.testkit.Await;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +76,46 @@ class NodeSettingsTest {
       assertThatThrownBy(() -> read(Map.of("KRINGLE_SECURITY_CREDENTIAL", secret)))
           .hasMessageContainingAll("kringle.security.credential", "KRINGLE_SECURITY_CREDENTIAL")
           .hasMessageNotContaining("c2VjcmV0");
+    }
+  }
+
+  @Test
+  void noSettingQuotesATokenThatItIsGivenByMistake() {
+    for (String name : KnownSettings.read().names()) {
+      Map<String, String> setting = Map.of(name, "kringle_0123456789abcdef_c2VjcmV0");
+      assertThat(outcome(() -> read(setting, Map.of(), Optional.empty(), Map.of())))
+          .as(name)
+          .doesNotContain("c2VjcmV0");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kringle_0123456789abcdef_c2VjcmV0",
+        "-----BEGIN PRIVATE KEY-----\nc2VjcmV0+/=\n-----END PRIVATE KEY-----",
+        "kringle {\n token = c2VjcmV0@x\n}",
+        "kringle.token = ${c2VjcmV0}",
+        "kringle.token = c2VjcmV0 [1]",
+        "c2VjcmV0..x = 1",
+      })
+  void aFileThatCannotBeParsedIsNamedButNotQuoted(String content) throws IOException {
+    Path secret = write("secret.conf", content + "\n");
+    for (Path file : List.of(secret, write("node.conf", "include \"secret.conf\""))) {
+      assertThat(outcome(() -> read(file)))
+          .contains("cannot parse", "secret.conf, line ")
+          .doesNotContain("c2VjcmV0");
+    }
+  }
+
+  /** Returns the printed settings, or the error with its causes, as a log would show it. */
+  private static String outcome(Supplier<NodeSettings> settings) {
+    try {
+      return settings.get().lines().toString();
+    } catch (IllegalArgumentException invalid) {
+      StringWriter trace = new StringWriter();
+      invalid.printStackTrace(new PrintWriter(trace));
+      return trace.toString();
     }
   }
 

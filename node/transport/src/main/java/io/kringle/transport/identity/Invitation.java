@@ -25,6 +25,7 @@ import javax.net.ssl.SSLSession;
 public record Invitation(Endpoint at, String ring, String secret) {
   private static final int SECRET_BYTES = 16;
   private static final String SEPARATOR = "/";
+  private static final String MALFORMED = "an invitation must have the form HOST:PORT/RING/SECRET";
 
   public static Invitation to(RingKey key, Endpoint at) {
     byte[] secret = new byte[SECRET_BYTES];
@@ -52,9 +53,14 @@ public record Invitation(Endpoint at, String ring, String secret) {
   public static Invitation parse(String text) {
     String[] parts = text.strip().split(SEPARATOR, -1);
     if (parts.length != 3) {
-      throw new IllegalArgumentException("an invitation must have the form HOST:PORT/RING/SECRET");
+      throw new IllegalArgumentException(MALFORMED);
     }
-    return new Invitation(Endpoint.parse(parts[0]), parts[1], parts[2]);
+    try {
+      return new Invitation(Endpoint.parse(parts[0]), parts[1], parts[2]);
+    } catch (IllegalArgumentException noAddress) {
+      // Without its cause, which quotes the text: that may be a key from the wrong file.
+      throw new IllegalArgumentException(MALFORMED);
+    }
   }
 
   /**

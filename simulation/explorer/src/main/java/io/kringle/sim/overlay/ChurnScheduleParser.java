@@ -60,7 +60,7 @@ final class ChurnScheduleParser {
       throws IOException {
     check(line.length() <= MAX_LINE, where + " has more than 1000 characters");
     String[] words = WHITE_SPACE.split(line.strip(), -1);
-    check(words.length == 3, where + " is not 'seconds join|leave node': " + line);
+    check(words.length == 3, where + " is not 'seconds join|leave node'");
     String action = words[1];
     check(
         action.equals("join") || action.equals("leave"),

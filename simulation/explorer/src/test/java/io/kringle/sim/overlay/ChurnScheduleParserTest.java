@@ -38,7 +38,7 @@ class ChurnScheduleParserTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "1 join         ; line 1 is not 'seconds join|leave node': 1 join",
+        "1 join         ; line 1 is not 'seconds join|leave node'",
         "1 join a b     ; line 1 is not 'seconds",
         "soon join a    ; line 1: not a number of seconds: soon",
         "-1 join a      ; line 1: the time of a join or leave must be between 0 and 60.0 seconds"
