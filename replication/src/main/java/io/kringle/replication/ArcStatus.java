@@ -1,5 +1,7 @@
 package io.kringle.replication;
 
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -16,7 +18,7 @@ import java.util.Optional;
  * @param leader the leader, if known
  * @param members the voters
  * @param learners members that receive the records, but do not vote yet
- * @param records the estimated number of records, including tombstones
+ * @param records the estimated number of records, including tombstones; see {@link #visibleTo}
  * @param applied index of the last applied log entry
  * @param lags the lag of each other member; empty except at the leader
  * @param health the health of the group
@@ -41,6 +43,24 @@ public record ArcStatus(
     members = List.copyOf(members);
     learners = List.copyOf(learners);
     lags = List.copyOf(lags);
+  }
+
+  /** Returns what a caller may see: only one that may monitor the whole ring gets the count. */
+  public ArcStatus visibleTo(Grant caller) {
+    long count = caller.ringDenial(Role.MONITOR).isEmpty() ? records : 0;
+    return new ArcStatus(
+        number,
+        arc,
+        term,
+        leader,
+        members,
+        learners,
+        count,
+        applied,
+        lags,
+        health,
+        generation,
+        epochs);
   }
 
   /** The number of log entries that a member is not known to have. */

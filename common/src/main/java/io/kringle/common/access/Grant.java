@@ -28,6 +28,9 @@ public record Grant(
     Optional<Instant> expires) {
   public static final List<String> ALL = List.of("");
 
+  /** The maximum number of a token's prefixes for keys, and for topics. */
+  public static final int MAX_PREFIXES = 64;
+
   /** Permits everything, on a node that requires no tokens. */
   public static final Grant OPEN =
       new Grant("none", "none", EnumSet.allOf(Role.class), ALL, ALL, Optional.empty());

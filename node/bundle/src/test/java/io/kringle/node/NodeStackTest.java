@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -248,7 +247,11 @@ class NodeStackTest {
 
     NodeStack stack = nodes.get(1).stack;
     MembersLayer.of(stack)
-        .list(stack, Optional.empty(), Duration.ofSeconds(10), walk -> walk.map(walks::add));
+        .list(
+            stack,
+            NodeMessage.DescribeNode.ALL,
+            Duration.ofSeconds(10),
+            walk -> walk.map(walks::add));
     until(() -> !walks.isEmpty());
 
     assertThat(walks.get(0).partial()).isFalse();

@@ -2,11 +2,12 @@ package io.kringle.node;
 
 import io.kringle.ClientList;
 import io.kringle.MemberList;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.access.Role;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,15 +19,19 @@ import java.util.function.Consumer;
  * <p>Invariant: a first page is never reused, because operators stop nodes on its verdict.
  */
 final class Listings {
+  private static final int MAX_SCOPES = 16;
+
   private final Scheduler scheduler;
   private final Census census;
   private final RecentListing<MemberList> pages;
   private final RecentListing<ClientList> clients;
-  private final Map<Role, RecentListing<MemberList>> resources = new EnumMap<>(Role.class);
+  private final Map<NodeMessage.DescribeNode, RecentListing<MemberList>> resources =
+      BoundedMap.lru(MAX_SCOPES);
 
-  /** Asks all members; {@code part} is as in {@link NodeMessage.DescribeNode}. */
+  /** Asks all members. */
   interface Walk {
-    void start(Optional<Role> part, Duration timeout, Consumer<Result<MemberList>> done);
+    void start(
+        NodeMessage.DescribeNode request, Duration timeout, Consumer<Result<MemberList>> done);
   }
 
   /** Asks the given members for their clients. */
@@ -49,17 +54,23 @@ final class Listings {
         .filter(recent -> !isFirstPage)
         .ifPresentOrElse(
             recent -> done.accept(Result.ok(recent)),
-            () -> walk.start(Optional.empty(), timeout, keeping(pages, done)));
+            () -> walk.start(NodeMessage.DescribeNode.ALL, timeout, keeping(pages, done)));
   }
 
-  /** Provides a list with the resources that a role may see. */
-  void resources(Walk walk, Role role, Duration timeout, Consumer<Result<MemberList>> done) {
+  /** Provides a list with the resources that a role may see within some prefixes. */
+  void resources(
+      Walk walk,
+      Role role,
+      List<String> prefixes,
+      Duration timeout,
+      Consumer<Result<MemberList>> done) {
+    NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.of(role), prefixes);
     RecentListing<MemberList> kept =
-        resources.computeIfAbsent(role, first -> new RecentListing<>(scheduler));
+        resources.computeIfAbsent(request, first -> new RecentListing<>(scheduler));
     kept.get()
         .ifPresentOrElse(
             recent -> done.accept(Result.ok(recent)),
-            () -> walk.start(Optional.of(role), timeout, keeping(kept, done)));
+            () -> walk.start(request, timeout, keeping(kept, done)));
   }
 
   private static Consumer<Result<MemberList>> keeping(
@@ -80,7 +91,7 @@ final class Listings {
             recent -> done.accept(Result.ok(recent)),
             () ->
                 walk.start(
-                    Optional.empty(),
+                    NodeMessage.DescribeNode.ALL,
                     timeout,
                     result -> result.proceed(done, ring -> count(ring, begun, timeout, done))));
   }

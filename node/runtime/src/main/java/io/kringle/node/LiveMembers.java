@@ -84,7 +84,9 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   private KringleFuture<MemberList> walk(Duration limit) {
     return context
         .calls()
-        .ask((stack, done) -> MembersLayer.of(stack).list(stack, Optional.empty(), limit, done));
+        .ask(
+            (stack, done) ->
+                MembersLayer.of(stack).list(stack, NodeMessage.DescribeNode.ALL, limit, done));
   }
 
   @Override

@@ -114,8 +114,7 @@ final class MembersLayer implements Layer, RingListener {
       Duration timeout,
       BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done) {
     new RingWalk(context.world(), context.routing(), lastSeen, sector, leaves(), done)
-        .start(
-            describe(stack), new NodeMessage.DescribeNode(Optional.empty()), timeout, denial -> {});
+        .start(describe(stack), NodeMessage.DescribeNode.ALL, timeout, denial -> {});
   }
 
   private NodeMessage.MemberReply reply() {
@@ -129,16 +128,19 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   NodeMessage.NodeDescription describe(ProtocolStack stack) {
-    return describe(stack, Grant.OPEN);
+    return describe(stack, Grant.OPEN, Grant.ALL);
   }
 
   private NodeMessage.NodeDescription describe(
       ProtocolStack stack, NodeMessage.DescribeNode request, Peer origin) {
     return describe(
-        stack, request.part().isEmpty() ? Grant.OPEN : context.world().links().grant(origin));
+        stack,
+        request.part().isEmpty() ? Grant.OPEN : context.world().links().grant(origin),
+        request.prefixes());
   }
 
-  private NodeMessage.NodeDescription describe(ProtocolStack stack, Grant grant) {
+  private NodeMessage.NodeDescription describe(
+      ProtocolStack stack, Grant grant, List<String> prefixes) {
     NodeMessage.NodeVitals vitals = NodeMessage.NodeVitals.of(host.apply(stack.health()));
     List<Peer> stopped =
         farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
@@ -148,7 +150,8 @@ final class MembersLayer implements Layer, RingListener {
         stopped,
         grant.ringDenial(Role.MONITOR).isEmpty() ? vitals : vitals.withoutDetails(),
         ids.reserved(),
-        grant);
+        grant,
+        prefixes);
   }
 
   /** Also asks each new leaf for its name from now on, so that it can be named once it is dead. */
@@ -157,10 +160,10 @@ final class MembersLayer implements Layer, RingListener {
     isLearningNames = true;
   }
 
-  /** Lists all members; {@code part} is as in {@link NodeMessage.DescribeNode}. */
+  /** Lists all members, with their responses to a request. */
   void list(
       ProtocolStack stack,
-      Optional<Role> part,
+      NodeMessage.DescribeNode request,
       Duration timeout,
       Consumer<Result<MemberList>> done) {
     new RingWalk(
@@ -171,8 +174,8 @@ final class MembersLayer implements Layer, RingListener {
             leaves(),
             (list, nodes) -> done.accept(Result.ok(list)))
         .start(
-            describe(stack),
-            new NodeMessage.DescribeNode(part),
+            describe(stack, Grant.OPEN, request.prefixes()),
+            request,
             timeout,
             denial -> done.accept(Result.failed(denial)));
   }
@@ -187,8 +190,12 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   void listResources(
-      ProtocolStack stack, Role role, Duration timeout, Consumer<Result<MemberList>> done) {
-    listings.resources(walkOf(stack), role, timeout, done);
+      ProtocolStack stack,
+      Role role,
+      List<String> prefixes,
+      Duration timeout,
+      Consumer<Result<MemberList>> done) {
+    listings.resources(walkOf(stack), role, prefixes, timeout, done);
   }
 
   void listClients(ProtocolStack stack, Duration timeout, Consumer<Result<ClientList>> done) {
@@ -196,7 +203,7 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   private Listings.Walk walkOf(ProtocolStack stack) {
-    return (part, timeout, done) -> list(stack, part, timeout, done);
+    return (request, timeout, done) -> list(stack, request, timeout, done);
   }
 
   /** A client does not ask, since it would have to dial all its leaves. */

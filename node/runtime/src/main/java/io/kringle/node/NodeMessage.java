@@ -89,8 +89,15 @@ sealed interface NodeMessage extends Message {
    *
    * @param part empty for all of it. Otherwise the role of an operation that needs only the
    *     members, their replicas, and the names that the sender's token permits
+   * @param prefixes restrict the names further, for a node that asks on behalf of another token
    */
-  record DescribeNode(Optional<Role> part) implements NodeMessage {
+  record DescribeNode(Optional<Role> part, List<String> prefixes) implements NodeMessage {
+    static final DescribeNode ALL = new DescribeNode(Optional.empty(), Grant.ALL);
+
+    public DescribeNode {
+      prefixes = List.copyOf(Ranges.atMost("prefixes", Grant.MAX_PREFIXES, prefixes));
+    }
+
     Requirement requirement() {
       return part.map(Requirement::role).orElse(Requirement.ring(Role.MONITOR));
     }
@@ -148,17 +155,17 @@ sealed interface NodeMessage extends Message {
         List<Peer> stopped,
         NodeVitals vitals,
         ReservedIds reserved,
-        Grant grant) {
+        Grant grant,
+        List<String> prefixes) {
       LeafSet leaves = stack.ring().leafSet();
       Id self = leaves.self().id();
       Map<String, List<String>> resources = new TreeMap<>();
       for (Layer layer : stack.layers().all()) {
         Predicate<String> isVisible =
-            name -> grant.nameDenial(layer.resourceRole(), name).isEmpty();
-        layer
-            .resources()
-            .forEach(
-                (kind, names) -> resources.put(kind, names.stream().filter(isVisible).toList()));
+            name ->
+                prefixes.stream().anyMatch(name::startsWith)
+                    && grant.nameDenial(layer.resourceRole(), name).isEmpty();
+        resources.putAll(layer.resources(isVisible));
       }
       Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
       return new NodeDescription(
@@ -170,7 +177,7 @@ sealed interface NodeMessage extends Message {
           leaves.successor(),
           leaves.clockwise(),
           leaves.counterClockwise(),
-          stack.records().arcs(),
+          stack.records().arcs().stream().map(arc -> arc.visibleTo(grant)).toList(),
           profile,
           stopped,
           resources.entrySet().stream()

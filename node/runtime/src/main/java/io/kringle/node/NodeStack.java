@@ -374,12 +374,13 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void listMembers(Role role, Duration timeout, Consumer<Result<MemberList>> done) {
-    members().list(this, Optional.of(role), timeout, done);
+    members().list(this, new NodeMessage.DescribeNode(Optional.of(role), Grant.ALL), timeout, done);
   }
 
   @Override
-  public void listResources(Role role, Duration timeout, Consumer<Result<MemberList>> done) {
-    members().listResources(this, role, timeout, done);
+  public void listResources(
+      Role role, List<String> prefixes, Duration timeout, Consumer<Result<MemberList>> done) {
+    members().listResources(this, role, prefixes, timeout, done);
   }
 
   @Override

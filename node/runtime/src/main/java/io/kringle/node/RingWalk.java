@@ -83,7 +83,7 @@ final class RingWalk {
   private final Map<Id, NodeInfo> infos = new HashMap<>();
 
   private final Map<Id, Peer> silent = new LinkedHashMap<>();
-  private NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.empty());
+  private NodeMessage.DescribeNode request = NodeMessage.DescribeNode.ALL;
   private Consumer<Failure> denied = denial -> {};
   private Id origin = Id.ZERO;
   private Duration timeout = Duration.ZERO;

@@ -6,11 +6,11 @@ import io.kringle.ClientList;
 import io.kringle.MemberList;
 import io.kringle.RingMember;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,8 @@ final class ListingsTest {
   private int size = 1_500;
   private int walks;
 
-  private void walk(Optional<Role> part, Duration timeout, Consumer<Result<MemberList>> done) {
+  private void walk(
+      NodeMessage.DescribeNode request, Duration timeout, Consumer<Result<MemberList>> done) {
     walks++;
     RingMember member = ring.node(0).members().self();
     done.accept(Result.ok(new MemberList(Collections.nCopies(size, member), List.of(), false)));
@@ -49,7 +50,7 @@ final class ListingsTest {
   @Test
   void pollingForResourcesAndClientsAsksALargeRingOncePerInterval() {
     for (int second = 0; second < 50; second++) {
-      listings.resources(this::walk, Role.READ, TIMEOUT, result -> {});
+      listings.resources(this::walk, Role.READ, Grant.ALL, TIMEOUT, result -> {});
       listings.clients(this::walk, TIMEOUT, result -> {});
       ring.run(1);
     }
@@ -60,8 +61,8 @@ final class ListingsTest {
 
   @Test
   void rolesDoNotShareAListing() {
-    listings.resources(this::walk, Role.MONITOR, TIMEOUT, result -> {});
-    listings.resources(this::walk, Role.READ, TIMEOUT, result -> {});
+    listings.resources(this::walk, Role.MONITOR, Grant.ALL, TIMEOUT, result -> {});
+    listings.resources(this::walk, Role.READ, Grant.ALL, TIMEOUT, result -> {});
 
     assertThat(walks).isEqualTo(2);
   }

@@ -13,13 +13,12 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A walk that hears of one member at two addresses. */
 final class RingWalkTest {
-  private static final DescribeNode REQUEST = new DescribeNode(Optional.empty());
+  private static final DescribeNode REQUEST = DescribeNode.ALL;
 
   private final VirtualRing ring = new VirtualRing(2);
   private final Peer self = ring.stack(0).ring().self();

@@ -43,6 +43,7 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
+import io.kringle.pubsub.TopicListing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -192,7 +193,7 @@ public final class TopicRoutes implements RouteProvider {
     return "there is no topic '" + topic + "'";
   }
 
-  /** The token must cover the prefix, because the cursor would reveal names outside of it. */
+  /** Even a permitted prefix may match the dead-letter topics of other topics. */
   private static CompletionStage<Response> list(Request request) {
     Grant caller = request.caller();
     String prefix = request.query().text("prefix").orElse("");
@@ -200,15 +201,12 @@ public final class TopicRoutes implements RouteProvider {
     if (denial.isPresent()) {
       throw new ProblemException(403, denial.get());
     }
-    Predicate<TopicStatus> isVisible = topic -> caller.topicDenial(MONITOR, topic.name()).isEmpty();
+    Predicate<String> isVisible = topic -> caller.topicDenial(MONITOR, topic).isEmpty();
     return ok(
         request
             .node()
-            .topics()
-            .list(prefix, request.query().text("after").orElse(""))
-            .thenApply(
-                page ->
-                    new TopicPage(page.topics().stream().filter(isVisible).toList(), page.next())));
+            .feature(TopicListing.class)
+            .list(prefix, request.query().text("after").orElse(""), isVisible));
   }
 
   private static CompletionStage<Response> publish(Request request, String topic) {

@@ -24,6 +24,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
@@ -37,12 +38,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Implements {@link KringleTopics} by passing each call to the topics layer. */
 record LiveTopics(
     CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
-    implements KringleTopics {
+    implements KringleTopics, TopicListing {
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
     this(calls, handlers, types, Collections.synchronizedSet(new LinkedHashSet<>()));
@@ -194,6 +196,11 @@ record LiveTopics(
 
   @Override
   public KringleFuture<TopicPage> list(String prefix, String after) {
+    return list(prefix, after, name -> true);
+  }
+
+  @Override
+  public KringleFuture<TopicPage> list(String prefix, String after, Predicate<String> isVisible) {
     Objects.requireNonNull(prefix, "the prefix is null");
     Objects.requireNonNull(after, "after is null");
     return calls.validating(
@@ -203,7 +210,7 @@ record LiveTopics(
             throw new IllegalArgumentException(
                 "the argument 'after' must be empty, or begin with the prefix");
           }
-          return manage(admin -> admin.inspector().list(prefix, after));
+          return manage(admin -> admin.inspector().list(prefix, after, isVisible));
         });
   }
 

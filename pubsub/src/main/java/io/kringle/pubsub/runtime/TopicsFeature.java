@@ -10,6 +10,7 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.protocol.Broadcasts;
@@ -70,7 +71,13 @@ public final class TopicsFeature implements Feature {
   private record Api(LiveTopics topics, LiveBroadcasts broadcasts) implements FeatureRuntime {
     @Override
     public Map<Class<?>, Object> apis() {
-      return Map.of(KringleTopics.class, topics, KringleBroadcasts.class, broadcasts);
+      return Map.of(
+          KringleTopics.class,
+          topics,
+          TopicListing.class,
+          topics,
+          KringleBroadcasts.class,
+          broadcasts);
     }
 
     @Override

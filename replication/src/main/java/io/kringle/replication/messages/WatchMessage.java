@@ -79,6 +79,7 @@ public sealed interface WatchMessage extends ClientMessage {
   /**
    * Reports the changes from the requested id up to {@code end}.
    *
+   * @param end the id at which the watcher continues; it depends on no key outside the prefix
    * @param arcEnd the end of the ids that this leader can report on
    * @param upTo the log index up to which changes are included
    * @param all whether it includes everything that was committed before the request arrived

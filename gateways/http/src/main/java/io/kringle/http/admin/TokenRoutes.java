@@ -44,7 +44,6 @@ public final class TokenRoutes implements RouteProvider {
   /** Names appear unescaped in log lines and error messages. */
   private static final String NAME = "[A-Za-z0-9._@:/-]{1,64}";
 
-  private static final int MAX_PREFIXES = 64;
   private static final Duration MAX_TTL = Duration.ofDays(36_500);
 
   @Override
@@ -135,10 +134,10 @@ public final class TokenRoutes implements RouteProvider {
 
   /** Only an absent field means no restriction: an empty one is usually a bug in a script. */
   private static List<String> prefixes(String field, List<String> prefixes) {
-    if (prefixes.isEmpty() || prefixes.size() > MAX_PREFIXES || prefixes.contains("")) {
+    if (prefixes.isEmpty() || prefixes.size() > Grant.MAX_PREFIXES || prefixes.contains("")) {
       throw badRequest(
           "%s must list 1 to %d non-empty prefixes; for a token that may access all keys and topics, omit both 'keys' and 'topics'"
-              .formatted(field, MAX_PREFIXES));
+              .formatted(field, Grant.MAX_PREFIXES));
     }
     for (String prefix : prefixes) {
       Optional<String> violation = Names.validatePrefix(prefix);

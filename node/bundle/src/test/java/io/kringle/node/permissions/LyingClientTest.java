@@ -163,6 +163,23 @@ class LyingClientTest {
   }
 
   @Test
+  void aMergedHintRevealsNoCommonPrefixOfOtherKeys() {
+    ring.get(member.store().watchPrefix("", change -> {}));
+    ring.run(Duration.ofSeconds(5));
+    for (char letter = 'a'; letter <= 'z'; letter++) {
+      ring.get(member.store().put("ow" + letter, BYTES));
+    }
+    ring.get(member.store().putAll(Map.of("a", BYTES, OWN + "k", BYTES)));
+    ring.run(Duration.ofSeconds(4));
+
+    Result<Message> report = ring.liar(grant(READ, OWN)).ask(subscribe(OWN));
+
+    assertThat(value(report, HintMessage.Report.class).hints())
+        .map(Hint::text)
+        .containsExactly(OWN);
+  }
+
+  @Test
   void noTokenReadsTheHashesOfTokens() {
     ring.get(member.store().putAll(Map.of(TOKEN, BYTES, ".k", BYTES, "z", BYTES)));
     Kringle admin = ring.client(grant(ADMIN, ""));

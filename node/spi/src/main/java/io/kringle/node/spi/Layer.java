@@ -6,6 +6,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The protocol code of one feature, such as the store. A layer is deterministic: it is called in
@@ -81,8 +82,11 @@ public interface Layer {
   /** Adds the counters and gauges of this layer. */
   default void metrics(MetricsSnapshot metrics) {}
 
-  /** Returns bounded lists of names for {@link io.kringle.NodeInfo#resources}, by unique kind. */
-  default Map<String, List<String>> resources() {
+  /**
+   * Returns bounded lists of names for {@link io.kringle.NodeInfo#resources}, by unique kind. Only
+   * visible names count towards a bound, or the omissions would reveal the others.
+   */
+  default Map<String, List<String>> resources(Predicate<String> isVisible) {
     return Map.of();
   }
 

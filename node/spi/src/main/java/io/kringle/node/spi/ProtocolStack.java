@@ -68,8 +68,11 @@ public interface ProtocolStack extends Inbound {
    * Lists the members like {@link #listMembers}, for the names of their resources. In a ring of
    * more than 100, the list may be as old as its {@linkplain MemberList#pollInterval poll
    * interval}.
+   *
+   * @param prefixes restrict the resources by name
    */
-  void listResources(Role role, Duration timeout, Consumer<Result<MemberList>> done);
+  void listResources(
+      Role role, List<String> prefixes, Duration timeout, Consumer<Result<MemberList>> done);
 
   Layers layers();
 

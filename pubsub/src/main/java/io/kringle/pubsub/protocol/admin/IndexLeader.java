@@ -13,6 +13,7 @@ import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemPrefetcher;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.EncodedItem;
 import io.kringle.replication.service.LeaderRequest;
@@ -111,7 +112,8 @@ record IndexLeader(ServiceContext context) implements ServiceState {
   private List<EncodedItem> find(ReadIndex read) {
     List<EncodedItem> found = new ArrayList<>();
     String after = read.after();
-    if (after.isEmpty() && !read.prefix().isEmpty()) {
+    // From an earlier key on, the read would end at a name outside the prefix, and so reveal it.
+    if (KeyScan.ORDER.compare(after, read.prefix()) < 0) {
       after = read.prefix();
       context.stored().get(after).ifPresent(found::add);
     }

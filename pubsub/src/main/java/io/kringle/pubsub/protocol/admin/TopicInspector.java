@@ -5,6 +5,7 @@ import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
 import io.kringle.common.Async;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
@@ -16,10 +17,12 @@ import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Assembles the status of topics from their stored messages and the index of their consumers. */
 public final class TopicInspector {
@@ -34,9 +37,32 @@ public final class TopicInspector {
     this.index = index;
   }
 
-  /** Describes the existing topics among one page of names. */
-  public Async<TopicPage> list(String prefix, String after) {
-    return index.topics(prefix, after).then(this::list);
+  /** Describes the existing topics among one page of visible names. */
+  public Async<TopicPage> list(String prefix, String after, Predicate<String> isVisible) {
+    return names(prefix, after, isVisible, List.of()).then(this::list);
+  }
+
+  /**
+   * Reads on until it has more than a page, so that hidden names affect neither page nor cursor.
+   */
+  private Async<IndexPage> names(
+      String prefix, String after, Predicate<String> isVisible, List<IndexEntry> before) {
+    return index
+        .topics(prefix, after)
+        .then(
+            page -> {
+              List<IndexEntry> found = new ArrayList<>(before);
+              page.entries().stream()
+                  .filter(entry -> isVisible.test(entry.topic()))
+                  .forEach(found::add);
+              int size = IndexMessage.PAGE_SIZE;
+              if (found.size() > size) {
+                return Async.of(new IndexPage(found.subList(0, size), found.get(size - 1).topic()));
+              }
+              return page.next().isEmpty()
+                  ? Async.of(new IndexPage(found, ""))
+                  : names(prefix, page.next(), isVisible, found);
+            });
   }
 
   private Async<TopicPage> list(IndexPage names) {

@@ -48,6 +48,20 @@ public final class Interest {
     return other.prefixes.stream().allMatch(this::covers);
   }
 
+  /**
+   * Returns a {@linkplain #wants wanted} hint with a text that reveals no other keys. A merged hint
+   * has their common prefix, which is replaced by that of the prefixes that it may concern.
+   */
+  public Hint narrowed(Hint hint) {
+    if (covers(hint.text())) {
+      return hint;
+    }
+    List<String> concerned =
+        prefixes.tailSet(hint.text()).stream().takeWhile(hint::mayBeginWith).toList();
+    String text = Prefixes.common(concerned.get(0), concerned.get(concerned.size() - 1));
+    return new Hint(text, false, hint.arc(), hint.first(), hint.last());
+  }
+
   /** Whether a hint may concern one of the keys. */
   public boolean wants(Hint hint) {
     String after = prefixes.ceiling(hint.text());

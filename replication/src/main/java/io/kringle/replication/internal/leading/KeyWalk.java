@@ -27,7 +27,7 @@ final class KeyWalk {
   private static final int MAX_READ_BYTES = 2 << 20;
 
   /** Limits the reply, unless it has a single record. */
-  private static final int MAX_REPLY_BYTES = 256 * 1024;
+  static final int MAX_REPLY_BYTES = 256 * 1024;
 
   /** An upper bound of what a reply holds per record, besides key, content type and value. */
   private static final int RECORD_OVERHEAD = 64;
@@ -130,14 +130,19 @@ final class KeyWalk {
     return !isVisited.test(state.get()) || take(key, state.get());
   }
 
+  /** Returns an upper bound of what one record adds to a reply. */
+  static int replyBytes(String key, Optional<String> contentType, int valueBytes) {
+    int typeBytes = contentType.map(String::length).orElse(0);
+    return RECORD_OVERHEAD + FieldRanges.bytes(key) + typeBytes + valueBytes;
+  }
+
   private boolean take(String key, StoredState state) {
     int bytes =
         Math.max(
             state.value().map(Bytes::size).orElse(0),
             state.intent().map(Intent::valueBytes).orElse(0));
     readBytes += bytes;
-    replyBytes += RECORD_OVERHEAD + FieldRanges.bytes(key) + (withValues ? bytes : 0);
-    replyBytes += state.contentType().map(String::length).orElse(0);
+    replyBytes += replyBytes(key, state.contentType(), withValues ? bytes : 0);
     if (records > 0 && replyBytes > MAX_REPLY_BYTES) {
       return false;
     }

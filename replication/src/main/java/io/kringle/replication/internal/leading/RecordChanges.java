@@ -144,6 +144,15 @@ final class RecordChanges {
     }
   }
 
+  /**
+   * Whether the answer to a request is one chunk of a {@link CatchUpScan}, unless it is a reset.
+   */
+  boolean needsScan(WatchMessage.WatchRequest request) {
+    return !request.exact()
+        && request.after() > 0
+        && (request.target() != 0 || request.after() < since);
+  }
+
   /** Answers from the applied state; empty if a record is corrupt. */
   Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
     Arc arc = request.within(replica.range());
@@ -160,11 +169,12 @@ final class RecordChanges {
     if (request.exact()) {
       return keyChange(arc, request);
     }
-    if (request.target() == 0 && after >= since) {
-      return recentChanges(arc, request);
+    if (needsScan(request)) {
+      return walk(arc, request);
     }
     // The index has no tombstones, which only the first state can do without.
-    return after == 0 ? walkByKey(arc, request) : walk(arc, request);
+    boolean isCached = request.target() == 0 && after >= since;
+    return isCached ? recentChanges(arc, request) : walkByKey(arc, request);
   }
 
   private static WatchMessage.WatchReply reply(
@@ -237,9 +247,9 @@ final class RecordChanges {
       }
     }
     Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
-    boolean all = request.target() == 0 && end.equals(arc.to());
     return Optional.of(
-        new WatchMessage.WatchReply(end, arc.to(), target, all, false, changes, Optional.empty()));
+        new WatchMessage.WatchReply(
+            end, arc.to(), target, false, false, changes, Optional.empty()));
   }
 
   /** As {@link #walk}, but reads only the records with the prefix. */

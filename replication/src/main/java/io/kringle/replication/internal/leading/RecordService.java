@@ -75,7 +75,7 @@ public final class RecordService {
     this.sweep = new RecordSweeper(replica, leadership, expiry, alarms, ledgerService, collections);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
-    this.watches = new WatchHub(replica);
+    this.watches = new WatchHub(replica, this::readApplied);
     this.hints = new HintSource(replica);
     this.restore = new RestoreService(replica, leadership, proposals);
     this.wasRestoring = replica.watermark().isRestoring();
@@ -412,6 +412,11 @@ public final class RecordService {
   private void readMany(
       int bytes, Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     inAnyOrder(bytes, rows, () -> confirm(unlessRestoring(request), done), done);
+  }
+
+  /** Continues a read for which leadership has been confirmed. */
+  private void readApplied(Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    inAnyOrder(0, rows, () -> unlessRestoring(request).answer(done), done);
   }
 
   private void inAnyOrder(

@@ -1,7 +1,9 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ClientMessage;
@@ -10,6 +12,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +26,8 @@ import java.util.function.Consumer;
  * Answers long polls for changes of watched keys, at the leader. A request without changes is held
  * until a change occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a
  * watch. Keys and prefixes have a limit each, of which a sender may hold as much as is still free.
- * Beyond that, a request is answered at once.
+ * Beyond that, a request is answered at once. The {@linkplain CatchUpScan scans} in progress are
+ * limited in the same way, and a further one is rejected.
  *
  * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
  * {@code keys}.
@@ -34,10 +38,15 @@ public final class WatchHub {
 
   private static final int MAX_KEYS = 4_096;
   private static final int MAX_PREFIXES = 256;
+  private static final int MAX_SCANS = 16;
   private static final int OLD_ENTRIES = 256;
   private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
 
   private final Replica replica;
+  private final Reader reader;
+
+  /** The sender of each scan in progress. */
+  private final List<Id> scans = new ArrayList<>();
 
   /** Ordered by deadline. */
   private final Set<Held> held = new LinkedHashSet<>();
@@ -55,6 +64,11 @@ public final class WatchHub {
 
   private Arc range;
   private Timer timer = Timer.NONE;
+
+  /** Runs a read within this term, once its rows are in memory; otherwise calls {@code done}. */
+  interface Reader {
+    void read(Reads rows, ReadQueue.Read read, Consumer<ClientMessage.Reply> done);
+  }
 
   /** Identifies the requests of one sender for keys, or for prefixes. */
   private record Share(Id sender, boolean exact) {}
@@ -78,8 +92,9 @@ public final class WatchHub {
     }
   }
 
-  WatchHub(Replica replica) {
+  WatchHub(Replica replica, Reader reader) {
     this.replica = replica;
+    this.reader = reader;
     this.range = replica.range();
   }
 
@@ -88,7 +103,14 @@ public final class WatchHub {
     if (changesFor(request).isEmpty()) {
       changes.put(request.isInvalidation(), new RecordChanges(replica, request.isInvalidation()));
     }
-    ClientMessage.Reply reply = answer(request);
+    respond(sender, request, reply -> replyOrHold(sender, request, reply, done));
+  }
+
+  private void replyOrHold(
+      Id sender,
+      WatchMessage.WatchRequest request,
+      ClientMessage.Reply reply,
+      Consumer<ClientMessage.Reply> done) {
     boolean isNews =
         !(reply instanceof WatchMessage.WatchReply changed)
             || !changed.changes().isEmpty()
@@ -121,12 +143,38 @@ public final class WatchHub {
     return Optional.ofNullable(changes.get(request.isInvalidation()));
   }
 
+  private void respond(
+      Id sender, WatchMessage.WatchRequest asked, Consumer<ClientMessage.Reply> done) {
+    if (!replica.range().contains(asked.at())) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    WatchMessage.WatchRequest request = skipped(asked);
+    if (changesFor(request).filter(each -> each.needsScan(request)).isEmpty()) {
+      done.accept(answer(request));
+    } else if (Collections.frequency(scans, sender) >= MAX_SCANS - scans.size()) {
+      done.accept(new ClientMessage.Busy());
+    } else {
+      scans.add(sender);
+      Consumer<ClientMessage.Reply> ended =
+          reply -> {
+            scans.remove(sender);
+            done.accept(reply);
+          };
+      new CatchUpScan(replica.node.world, request, this::readChunk, ended).take(answer(request));
+    }
+  }
+
+  private void readChunk(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    reader.read(from -> dryRun(from, request), reply -> reply.accept(answer(request)), done);
+  }
+
   private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
     if (!replica.range().contains(request.at())) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     return changesFor(request)
-        .flatMap(each -> each.changesFor(skipped(request)))
+        .flatMap(each -> each.changesFor(request))
         .<ClientMessage.Reply>map(changed -> changed)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
@@ -204,7 +252,7 @@ public final class WatchHub {
   /** Removes all requests before replying, as a reply may trigger the next request. */
   private void release(List<Held> some) {
     some.forEach(this::drop);
-    some.forEach(each -> each.done.accept(answer(advanced(each.request))));
+    some.forEach(each -> respond(each.share.sender(), advanced(each.request), each.done));
   }
 
   /** Skips the changes of other keys. On a busy arc they leave the cache, which forces a scan. */

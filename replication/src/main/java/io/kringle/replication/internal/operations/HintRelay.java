@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Shares one subscription to the hint tree among the subscribers of a cell. It is a read-through
@@ -72,6 +73,7 @@ final class HintRelay {
   private static final class Subscription {
     final HintQueue queue;
     Interest interest = new Interest(List.of());
+    boolean isClient;
     boolean seesInternalKeys;
     long bytes;
     long askedAt;
@@ -81,8 +83,11 @@ final class HintRelay {
       this.queue = queue;
     }
 
-    boolean wants(Hint hint) {
-      return interest.wants(hint) && (seesInternalKeys || !hint.isInternal());
+    List<Hint> select(List<Hint> hints) {
+      Stream<Hint> wanted =
+          hints.stream()
+              .filter(hint -> interest.wants(hint) && (seesInternalKeys || !hint.isInternal()));
+      return (isClient ? wanted.map(interest::narrowed) : wanted).toList();
     }
 
     void reply(ClientMessage.Reply reply) {
@@ -114,6 +119,7 @@ final class HintRelay {
     }
     bytes += subscription.bytes;
     subscription.interest = new Interest(request.prefixes());
+    subscription.isClient = peer.isClient();
     subscription.seesInternalKeys =
         !peer.isClient()
             || request.prefixes().stream().anyMatch(text -> text.startsWith(Names.INTERNAL));
@@ -146,7 +152,7 @@ final class HintRelay {
       subscription.reply(
           new Report(
               age <= 0 ? 0 : Math.min(Ranges.MAX_MILLIS, TimeUnit.NANOSECONDS.toMillis(age) + 1),
-              report.hints().stream().filter(subscription::wants).toList(),
+              subscription.select(report.hints()),
               report.gaps(),
               report.silent()));
     }
@@ -183,7 +189,7 @@ final class HintRelay {
   /** Pushes hints to the subscribers that want them. */
   void push(List<Hint> hints) {
     for (Subscription each : subscriptions.values()) {
-      hints.stream().filter(each::wants).forEach(each.queue::add);
+      each.select(hints).forEach(each.queue::add);
     }
   }
 

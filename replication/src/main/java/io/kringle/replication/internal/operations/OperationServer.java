@@ -124,7 +124,17 @@ public final class OperationServer {
             node.routing.onDeliver(
                 type,
                 (delivery, request, to) ->
-                    handler.serve(delivery.origin().id(), request, to::reply)));
+                    handler.serve(
+                        delivery.origin().id(),
+                        request,
+                        reply -> to.reply(visibleTo(delivery.origin(), reply)))));
+  }
+
+  private ClientMessage.Reply visibleTo(Peer caller, ClientMessage.Reply reply) {
+    return reply instanceof ClientMessage.Located found
+        ? new ClientMessage.Located(
+            found.leader(), found.status().visibleTo(node.world.links().grant(caller)))
+        : reply;
   }
 
   private <M extends ClientMessage> void on(

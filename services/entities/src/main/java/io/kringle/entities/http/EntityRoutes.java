@@ -17,7 +17,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.CallOptions;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
-import io.kringle.EntityTypeStatus;
+import io.kringle.entities.EntityListing;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
@@ -88,16 +88,12 @@ public final class EntityRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> list(Request request) {
+    EntityListing listing = request.node().feature(EntityListing.class);
     return Responses.ok(
-        request.after(request.node().entities().list()).thenApply(all -> visible(request, all)));
-  }
-
-  private static EntityJson.Listing visible(Request request, List<EntityTypeStatus> all) {
-    return new EntityJson.Listing(
-        all.stream()
-            .filter(type -> request.caller().nameDenial(MONITOR, type.name()).isEmpty())
-            .map(EntityJson.Summary::of)
-            .toList());
+        request
+            .after(listing.list(request.caller().topics()))
+            .thenApply(
+                all -> new EntityJson.Listing(all.stream().map(EntityJson.Summary::of).toList())));
   }
 
   private static CompletionStage<Response> call(Request request, String name, String key) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -164,10 +165,11 @@ public final class EntitiesLayer implements Layer {
   }
 
   @Override
-  public Map<String, List<String>> resources() {
+  public Map<String, List<String>> resources(Predicate<String> isVisible) {
     Map<String, List<String>> resources = new LinkedHashMap<>();
     List<String> reports =
         mailboxes().entrySet().stream()
+            .filter(type -> isVisible.test(type.getKey()))
             .limit(TypeReports.MAX_TYPES)
             .map(
                 type ->

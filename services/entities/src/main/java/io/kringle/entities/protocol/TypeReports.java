@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Writes and adds up the figures that each member reports for a type, as one of its {@linkplain
- * io.kringle.node.spi.Layer#resources resources}. A report begins with the name of the type, so
- * that a client receives only the reports within its prefixes.
+ * io.kringle.node.spi.Layer#resources resources}.
  */
 public final class TypeReports {
   /** The kind of the resources. */
@@ -20,19 +19,16 @@ public final class TypeReports {
   /** The maximum number of types that a member reports. */
   static final int MAX_TYPES = 200;
 
-  /**
-   * A name has no slash. The tab keeps the prefix {@code team/} from matching the type {@code
-   * team}. A later release may append fields.
-   */
+  /** A name has no slash. A later release may append fields. */
   private static final Pattern REPORT =
-      Pattern.compile("([^/]+)\t" + "/(\\d{1,14})".repeat(4) + "(?:/.*)?");
+      Pattern.compile("([^/]+)" + "/(\\d{1,14})".repeat(4) + "(?:/.*)?");
 
   private TypeReports() {}
 
   static String write(String type, long activations, IntSummaryStatistics mailboxes) {
     return String.join(
         "/",
-        type + '\t',
+        type,
         Long.toString(mailboxes.getCount()),
         Long.toString(activations),
         Long.toString(mailboxes.getSum()),

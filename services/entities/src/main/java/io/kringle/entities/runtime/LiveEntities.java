@@ -12,8 +12,10 @@ import io.kringle.KringleFuture;
 import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.entities.ActorEntity;
+import io.kringle.entities.EntityListing;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.MaintenanceMessage.DropMessage;
 import io.kringle.entities.messages.MaintenanceMessage.DropTimer;
@@ -45,7 +47,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Implements {@link KringleEntities}: keeps the registered types, and creates references. */
-final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistry {
+final class LiveEntities implements KringleEntities, EntityListing, FeatureRuntime, TypeRegistry {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
   /** All entities of a type share these threads, of which only blocked handlers use many. */
@@ -65,7 +67,7 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleEntities.class, this);
+    return Map.of(KringleEntities.class, this, EntityListing.class, this);
   }
 
   @Override
@@ -126,9 +128,15 @@ final class LiveEntities implements KringleEntities, FeatureRuntime, TypeRegistr
 
   @Override
   public KringleFuture<List<EntityTypeStatus>> list() {
+    return list(Grant.ALL);
+  }
+
+  @Override
+  public KringleFuture<List<EntityTypeStatus>> list(List<String> prefixes) {
     return context
         .calls()
-        .<MemberList>ask((stack, done) -> stack.listResources(Role.MONITOR, LIST_TIMEOUT, done))
+        .<MemberList>ask(
+            (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
         .thenApply(LiveEntities::sum);
   }
 

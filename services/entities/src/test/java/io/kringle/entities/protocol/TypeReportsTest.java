@@ -29,7 +29,7 @@ final class TypeReportsTest {
             TypeReports.sum(
                 List.of(
                     "",
-                    "a\t/1",
+                    "a/1",
                     report("a", -1),
                     report("a", Long.MAX_VALUE),
                     report("b", 1) + "/new")))

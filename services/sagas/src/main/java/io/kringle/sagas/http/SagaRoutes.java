@@ -28,6 +28,7 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
+import io.kringle.sagas.SagaListing;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -111,13 +111,12 @@ public final class SagaRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> names(Request request) {
-    Predicate<String> isVisible = name -> request.caller().nameDenial(READ, name).isEmpty();
     return ok(
         request
             .node()
-            .sagas()
-            .names()
-            .thenApply(all -> new SagaJson.NameList(all.stream().filter(isVisible).toList())));
+            .feature(SagaListing.class)
+            .names(request.caller().topics())
+            .thenApply(SagaJson.NameList::new));
   }
 
   private static CompletionStage<Response> list(Request request, String name) {

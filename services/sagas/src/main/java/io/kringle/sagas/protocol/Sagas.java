@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -159,7 +160,7 @@ public final class Sagas implements Layer {
   }
 
   @Override
-  public Map<String, List<String>> resources() {
+  public Map<String, List<String>> resources(Predicate<String> isVisible) {
     Set<String> names =
         tables().map(SagaTable::name).collect(Collectors.toCollection(TreeSet::new));
     Map<String, List<String>> resources = new TreeMap<>();
@@ -168,7 +169,10 @@ public final class Sagas implements Layer {
           .ifPresentOrElse(
               names::add, () -> resources.put(UNREADABLE, List.of(stored.id().toString())));
     }
-    resources.put(RESOURCE, names.stream().limit(MAX_LISTED_NAMES).toList());
+    if (!isVisible.test("")) {
+      resources.remove(UNREADABLE);
+    }
+    resources.put(RESOURCE, names.stream().filter(isVisible).limit(MAX_LISTED_NAMES).toList());
     return resources;
   }
 

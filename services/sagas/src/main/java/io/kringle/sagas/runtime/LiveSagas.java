@@ -6,8 +6,10 @@ import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.MemberList;
 import io.kringle.SagaDefinition;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.sagas.SagaListing;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.protocol.Sagas;
 import io.kringle.tasks.runtime.WorkerRuntime;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Implements {@link KringleSagas}, and keeps this node's definitions across restarts. */
-final class LiveSagas extends WorkerRuntime implements KringleSagas {
+final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final Map<String, LiveDefinition.Registered> definitions = new ConcurrentHashMap<>();
@@ -30,7 +32,7 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleSagas.class, this);
+    return Map.of(KringleSagas.class, this, SagaListing.class, this);
   }
 
   @Override
@@ -52,9 +54,15 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas {
 
   @Override
   public KringleFuture<List<String>> names() {
+    return names(Grant.ALL);
+  }
+
+  @Override
+  public KringleFuture<List<String>> names(List<String> prefixes) {
     return context
         .calls()
-        .<MemberList>ask((stack, done) -> stack.listResources(Role.READ, LIST_TIMEOUT, done))
+        .<MemberList>ask(
+            (stack, done) -> stack.listResources(Role.READ, prefixes, LIST_TIMEOUT, done))
         .thenApply(LiveSagas::names);
   }
 

@@ -27,10 +27,10 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
+import io.kringle.tasks.QueueListing;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The HTTP endpoints that inspect, configure and delete queues. */
@@ -128,13 +128,7 @@ public final class QueueRoutes implements RouteProvider {
 
   /** Returns the queues within the prefixes of the caller's token. */
   static CompletionStage<List<QueueStatus>> visibleQueues(Request request) {
-    Predicate<QueueStatus> isVisible =
-        queue -> request.caller().nameDenial(MONITOR, queue.name()).isEmpty();
-    return request
-        .node()
-        .tasks()
-        .queues()
-        .thenApply(all -> all.stream().filter(isVisible).toList());
+    return request.node().feature(QueueListing.class).queues(request.caller().topics());
   }
 
   private static CompletionStage<Response> create(Request request, String name) {

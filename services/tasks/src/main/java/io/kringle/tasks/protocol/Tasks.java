@@ -45,6 +45,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Implements task queues on one node: its producers, its workers, and the partitions that it leads.
@@ -331,19 +333,20 @@ public final class Tasks implements Layer {
   }
 
   @Override
-  public Map<String, List<String>> resources() {
+  public Map<String, List<String>> resources(Predicate<String> isVisible) {
     Map<String, List<String>> names = new TreeMap<>();
-    names.put(QUEUES, led());
-    if (!suspended().isEmpty()) {
-      names.put(SUSPENDED_QUEUES, suspended());
+    names.put(QUEUES, led(isVisible));
+    List<String> suspended = suspended(isVisible);
+    if (!suspended.isEmpty()) {
+      names.put(SUSPENDED_QUEUES, suspended);
     }
     return names;
   }
 
   /** Returns the names of up to 200 queues of which this node leads a partition. */
-  List<String> led() {
+  List<String> led(Predicate<String> isVisible) {
     return leaders.map(PartitionLeader::queue).stream()
-        .filter(queue -> !queue.isEmpty())
+        .filter(queue -> !queue.isEmpty() && isVisible.test(queue))
         .distinct()
         .sorted()
         .limit(MAX_LISTED_QUEUES)
@@ -351,9 +354,15 @@ public final class Tasks implements Layer {
   }
 
   /** Returns the queues that have a suspended partition here; its id if the name is unreadable. */
-  private List<String> suspended() {
+  private List<String> suspended(Predicate<String> isVisible) {
     return leaders.suspended().stream()
-        .map(items -> new SuspendedPartition(items).queue().orElse(items.id().toString()))
+        .flatMap(
+            items -> {
+              Optional<String> name = new SuspendedPartition(items).queue();
+              return isVisible.test(name.orElse(""))
+                  ? Stream.of(name.orElse(items.id().toString()))
+                  : Stream.empty();
+            })
         .distinct()
         .limit(MAX_LISTED_QUEUES)
         .toList();

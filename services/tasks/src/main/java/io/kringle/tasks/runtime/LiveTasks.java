@@ -6,10 +6,12 @@ import io.kringle.KringleTasks;
 import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The application's entry point to the durable task queues on a running node. */
-final class LiveTasks extends WorkerRuntime implements KringleTasks {
+final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListing {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final QueueMeters meters;
@@ -35,7 +37,7 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleTasks.class, this);
+    return Map.of(KringleTasks.class, this, QueueListing.class, this);
   }
 
   @Override
@@ -51,9 +53,15 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks {
 
   @Override
   public KringleFuture<List<QueueStatus>> queues() {
+    return queues(Grant.ALL);
+  }
+
+  @Override
+  public KringleFuture<List<QueueStatus>> queues(List<String> prefixes) {
     return context
         .calls()
-        .<MemberList>ask((stack, done) -> stack.listResources(Role.MONITOR, LIST_TIMEOUT, done))
+        .<MemberList>ask(
+            (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
         .thenCompose(this::statuses);
   }
 

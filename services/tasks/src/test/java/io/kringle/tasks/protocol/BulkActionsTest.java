@@ -243,7 +243,8 @@ class BulkActionsTest {
     assertThat(fixture.revoked).hasSize(2);
     assertThat(storedTypes())
         .containsOnly(QueueItem.Metadata.class, QueueItem.Job.class, Receipt.class);
-    assertThat(fixture.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
+    assertThat(fixture.cluster.nodes)
+        .allSatisfy(node -> assertThat(node.tasks.led(any -> true)).isEmpty());
     assertThat(bulk(BulkAction.DELETE)).isZero();
 
     create(after);

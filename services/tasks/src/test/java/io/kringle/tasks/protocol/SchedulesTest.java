@@ -420,7 +420,7 @@ final class SchedulesTest {
     assertThat(status()).returns(0L, QueueStatus::waiting).returns(3, QueueStatus::nodes);
     assertThat(list(TaskFilter.OPEN)).isEmpty();
     assertThat(list(TaskFilter.ENDED)).hasSize(250);
-    assertThat(cluster.live().stream().flatMap(each -> each.tasks.led().stream()))
+    assertThat(cluster.live().stream().flatMap(each -> each.tasks.led(any -> true).stream()))
         .contains(Cluster.QUEUE);
   }
 

@@ -1,0 +1,15 @@
+package io.kringle.pubsub;
+
+import io.kringle.KringleFuture;
+import io.kringle.TopicPage;
+import java.util.function.Predicate;
+
+/** Lists topics on behalf of a token, for the HTTP gateway. Thread-safe. */
+public interface TopicListing {
+  /**
+   * As {@link io.kringle.KringleTopics#list}, in a ring that has only the visible topics.
+   *
+   * @param isVisible tests a name, on the event loop
+   */
+  KringleFuture<TopicPage> list(String prefix, String after, Predicate<String> isVisible);
+}
