@@ -50,6 +50,8 @@ final class InvariantDocsTest {
           "ObjectMapper",
           "Optimizations",
           "SessionIdGenerator",
+          "SessionRegistry",
+          "SessionRegistryImpl",
           "SessionRepository");
 
   private static final Pattern INVARIANT =
