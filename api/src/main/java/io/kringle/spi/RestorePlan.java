@@ -43,4 +43,13 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
   public long versionOf(long original) {
     return versionBase + (original & ((1L << COUNT_BITS) - 1));
   }
+
+  /**
+   * Returns the version with which a record is merged into a ring that has not reached its original
+   * version. It lies half an epoch below {@link #versionOf}, so that a later restore of the same
+   * backup exceeds the versions of that ring too.
+   */
+  public long mergedVersionOf(long original) {
+    return Math.max(original, versionOf(original) - (1L << (COUNT_BITS - 1)));
+  }
 }

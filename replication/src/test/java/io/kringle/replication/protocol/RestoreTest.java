@@ -205,6 +205,23 @@ final class RestoreTest {
   }
 
   @Test
+  void aRestoreExceedsTheVersionsOfRingsIntoWhichBackupsWereMerged() {
+    source.fill(1);
+    List<Page> pages = source.backup();
+    Operator other = Operator.ofUnrelatedNode();
+    other.writeAll(Optional.of(""), pages);
+    source.writeAll(Optional.of(""), pages);
+    List.of(source, other).forEach(ring -> Outcomes.valueOf(ring.node().put("key 0", "later")));
+
+    Operator restored = Operator.ofRing(1);
+    restored.restore(pages);
+
+    assertThat(source.get("key 0").version()).as("skips no epoch").isEqualTo(3);
+    assertThat(other.get("key 0").version()).isGreaterThan(15L << 40);
+    assertThat(restored.get("key 0").version()).isGreaterThan(other.get("key 0").version());
+  }
+
+  @Test
   void aMergeBringsTokensBackOnlyIfThePrefixNamesThem() {
     Outcomes.valueOf(source.node().put(TOKEN, "secret"));
     source.fill(2);

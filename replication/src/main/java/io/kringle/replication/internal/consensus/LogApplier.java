@@ -197,7 +197,7 @@ public final class LogApplier {
       isIntact =
           RecordChecksum.open(node.codec, restore.value())
               .map(value -> new BackupMessage.Row(restore.key(), value))
-              .map(row -> machine.apply(index, row, configuration))
+              .map(row -> machine.apply(index, row, restore.mergedFrom(), configuration))
               .orElse(true);
     } else if (entry instanceof Entry.MarkRestore mark) {
       machine.apply(mark);

@@ -250,7 +250,9 @@ public final class RestoreService {
     }
     long now = replica.clock.now();
     for (Row row : rows) {
-      converted(row, request.plan(), request.time(), now)
+      long mergedFrom =
+          request.isMerge() && row.value() instanceof StoredState state ? state.version() : 0;
+      converted(row, request, now)
           .ifPresent(
               value ->
                   replica.append(
@@ -258,7 +260,8 @@ public final class RestoreService {
                           replica.term(),
                           row.key(),
                           RecordChecksum.close(replica.node.codec, value),
-                          now)));
+                          now,
+ mergedFrom)));
     }
     lastRowAt = replica.log.last();
     verifier = Optional.empty();
@@ -279,7 +282,7 @@ public final class RestoreService {
       return declined(Failure.Kind.REFUSED, "the restore has not begun, or is already finished");
     }
     return proposals
-        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0))
+        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0, 0))
         .flatMap(
             reply ->
                 reply instanceof ClientMessage.OutOfSpace full
@@ -291,13 +294,17 @@ public final class RestoreService {
     return Optional.of(new BackupMessage.Declined(kind, reason));
   }
 
-  /** Moves a row from the time {@code then} of its old arc to the time {@code now} of this one. */
-  private Optional<Stored> converted(Row row, RestorePlan plan, long then, long now) {
+  /** Moves a row from the time of its old arc to the time {@code now} of this one. */
+  private Optional<Stored> converted(Row row, BackupMessage.WriteRows request, long now) {
+    long then = request.time();
     if (row.value() instanceof StoredState state) {
+      RestorePlan plan = request.plan();
+      long version =
+          request.isMerge() ? plan.mergedVersionOf(state.version()) : plan.versionOf(state.version());
       long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
       return Optional.of(
           state
-              .detached(plan.versionOf(state.version()), now, state.expires() == 0 ? 0 : now + left)
+              .detached(version, now, state.expires() == 0 ? 0 : now + left)
               .attached(state.attachment().map(attachment -> attachment.moved(then, now))));
     }
     if (row.value() instanceof LedgerItems items) {

@@ -28,7 +28,7 @@ final class EmptyDeclaration {
   /** A lost arc may have been recovered this much more often than any other. */
   private static final int SKIPPED_RECOVERIES = 16;
 
-  /** A merge from a backup moves single records ahead, by 16 epochs by default. */
+  /** A merge from another ring's backup moves records ahead, by about 16 epochs by default. */
   private static final int SKIPPED_VERSION_EPOCHS = 128;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

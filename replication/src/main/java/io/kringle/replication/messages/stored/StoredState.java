@@ -404,10 +404,10 @@ public record StoredState(
   /**
    * Returns the state after a restore has replaced it. Neither version nor fence goes back, and a
    * value is neither removed nor made to expire sooner. A transaction with an intent here comes
-   * first, so the restored value supersedes its write.
+   * first, so the restored value supersedes its write. A merge skips no versions of a key that has reached {@code mergedFrom}, as in the ring that made the backup: a later restore must be able to exceed them.
    */
   public StoredState replacedBy(
-      long entryIndex, StoredState restored, TombstoneWatermark watermark) {
+      long entryIndex, StoredState restored, long mergedFrom, TombstoneWatermark watermark) {
     StoredState touched =
         touched(entryIndex, restored.time, done, forgotten, Math.max(fence, restored.fence));
     if (restored.value.isEmpty() && (restored.attachment.isEmpty() || isIndexed())) {
@@ -419,7 +419,7 @@ public record StoredState(
         .with(intent.map(Intent::superseded))
         .attached(restored.attachment)
         .next(
-            Math.max(restored.version, after(last)),
+            Math.max(mergedFrom > 0 && last >= mergedFrom ? 0 : restored.version, after(last)),
             restored.value,
             isPermanent ? NEVER : Math.max(expires, restored.expires),
             restored.contentType);
