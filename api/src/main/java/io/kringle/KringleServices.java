@@ -62,12 +62,23 @@ public interface KringleServices {
   }
 
   /**
-   * Sends a request to the node that owns an id. A running node owns its own id, so this addresses
-   * a specific node.
+   * Sends a request to the node that owns an id, whichever node that is now. The id of a stopped
+   * member belongs to its neighbour; to address a specific node, use {@link #askMember}.
    *
    * @param id 40 hexadecimal digits
    * @param timeout the maximum time to wait for the response; positive
    * @return the response of the service
    */
   KringleFuture<byte[]> askId(String id, String service, byte[] request, Duration timeout);
+
+  /**
+   * Sends a request to one member. No other node handles it, even if that member is overloaded.
+   *
+   * @param id the member's id, as 40 hexadecimal digits
+   * @param timeout the maximum time to wait for the response; positive
+   * @return the response of the service. Fails with {@code UNAVAILABLE} if the member is stopping or
+   *     known not to run, and with {@code OUTCOME_UNKNOWN} if it may have received the request
+   *     before it stopped
+   */
+  KringleFuture<byte[]> askMember(String id, String service, byte[] request, Duration timeout);
 }

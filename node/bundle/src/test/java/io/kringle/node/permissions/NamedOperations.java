@@ -250,6 +250,12 @@ record NamedOperations(Operations table) {
                         .call("k", BYTES, CallOptions.timeout(TIME).idempotencyKey("once"))),
         PUBLISH);
     add(
+        "services.askMember",
+        at ->
+            served(
+                at, () -> at.client().services().askMember(at.member().id(), at.name(), BYTES, TIME)),
+        PUBLISH);
+    add(
         "services.askId",
         at ->
             served(

@@ -22,6 +22,7 @@ sealed interface CallMessage extends Message {
    * @param number distinguishes the calls of one node, for {@link CancelRequest}
    * @param sentNanos the caller's monotonic clock when it sent the request
    * @param resetsClock whether the receiver has wrongly reported the request as {@link Expired}
+   * @param isForMember whether only the node with the addressed id may handle the request
    */
   record ServiceRequest(
       String service,
@@ -34,7 +35,8 @@ sealed interface CallMessage extends Message {
       long addressee,
       long number,
       long sentNanos,
-      boolean resetsClock)
+      boolean resetsClock,
+      boolean isForMember)
       implements CallMessage {
     public ServiceRequest {
       Ranges.within("withinMillis", withinMillis, 1, Duration.ofDays(3_650).toMillis());
@@ -46,7 +48,7 @@ sealed interface CallMessage extends Message {
     ServiceRequest to(long node, Duration left, long now, boolean reset) {
       long within = Math.max(1, left.toMillis());
       return new ServiceRequest(
-          service, payload, key, id, within, once, priority, node, number, now, reset);
+          service, payload, key, id, within, once, priority, node, number, now, reset, isForMember);
     }
 
     /** Returns the approximate number of bytes that the request occupies. */

@@ -90,11 +90,21 @@ record LiveServices(
 
   @Override
   public KringleFuture<byte[]> askId(String id, String service, byte[] request, Duration timeout) {
+    return ask(id, false, service, request, timeout);
+  }
+
+  @Override
+  public KringleFuture<byte[]> askMember(String id, String service, byte[] request, Duration timeout) {
+    return ask(id, true, service, request, timeout);
+  }
+
+  private KringleFuture<byte[]> ask(
+      String id, boolean isMember, String service, byte[] request, Duration timeout) {
     return calls.validating(
         () -> {
           OutgoingCall.Target target =
               new OutgoingCall.Target(
-                  Id.ofHex(id), Optional.empty(), Objects.requireNonNull(service));
+                  Id.ofHex(id), Optional.empty(), Objects.requireNonNull(service), isMember);
           Bytes payload = Bytes.of(Arguments.bytes(request));
           OutgoingCall.Options options =
               new OutgoingCall.Options(Arguments.timeout(timeout), Optional.empty(), 1);
@@ -109,7 +119,7 @@ record LiveServices(
    */
   <A> KringleFuture<A> call(
       String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
-    OutgoingCall.Target target = new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service);
+    OutgoingCall.Target target = new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service, false);
     OutgoingCall.Options options =
         new OutgoingCall.Options(how.timeout(), how.idempotencyKey(), how.priority());
     return new OutgoingCall<>(this, target, Bytes.of(request), options, answer).start();

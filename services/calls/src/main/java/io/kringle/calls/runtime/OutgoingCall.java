@@ -38,7 +38,7 @@ final class OutgoingCall<A> {
   private Runnable withdraw = () -> {};
 
   /** The destination of a call, which has no key if it is addressed to an id. */
-  record Target(Id id, Optional<String> key, String service) {}
+  record Target(Id id, Optional<String> key, String service, boolean isMember) {}
 
   /** Like {@link io.kringle.CallOptions}, but with the longer timeouts of a call to an id. */
   record Options(Duration timeout, Optional<String> idempotencyKey, int priority) {}
@@ -132,7 +132,8 @@ final class OutgoingCall<A> {
         BootIds.ANY,
         services.outgoing().nextNumber(),
         begun,
-        false);
+        false,
+        target.isMember());
   }
 
   private Result<A> received(Id self, CallMessage.ServiceRequest request, Result<Message> reply) {

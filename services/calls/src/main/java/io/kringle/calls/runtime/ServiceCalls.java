@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Sends this node's requests to services. A request goes to the owner of its key, unless {@link
  * OverloadedPeers} lists the owner. Then a node near the key substitutes, if the service allows
  * that, or the request is rejected locally. A stopping node names the next owners of the key, and
- * the first of them that is not stopping takes over. Used in steps of the node.
+ * the first of them that is not stopping takes over. A request for a member goes to no other node. Used in steps of the node.
  *
  * <p>Invariants: apart from stopping nodes, a request goes to the owner and at most three others,
  * once each. It goes to the next node only after the previous one has reported that it did nothing,
@@ -110,6 +110,9 @@ final class ServiceCalls {
     /** Whether a next owner was lost after it may have received the request. */
     private boolean isPossiblyHandled;
 
+    /** Whether the addressed member was known not to run when the call began. */
+    private boolean wasAbsent;
+
     /** The owner's latest rejection, cached or new. Only the first populates {@code untried}. */
     private Optional<OverloadedPeers.Refused> ofOwner = Optional.empty();
 
@@ -134,6 +137,12 @@ final class ServiceCalls {
         return;
       }
       Optional<Peer> owner = nearOwner();
+      // A client may not know all of its neighbours.
+      wasAbsent =
+          request.isForMember()
+              && (stack.ring().isFailed(key)
+                  || (!stack.ring().self().isClient()
+                      && owner.filter(node -> !node.id().equals(key)).isPresent()));
       refusals.of(owner.map(Peer::id).orElse(key), request).ifPresent(this::plan);
       Optional<Peer> best = ofOwner.flatMap(any -> refusals.best(untried, request));
       if (ofOwner.isPresent() && best.isEmpty()) {
@@ -158,7 +167,7 @@ final class ServiceCalls {
     private void plan(OverloadedPeers.Refused refused) {
       ofOwner = Optional.of(refused);
       Peer owner = refused.refusal().by();
-      List<Peer> named = refused.refusal().others();
+      List<Peer> named = request.isForMember() ? List.of() : refused.refusal().others();
       LeafSet leaves = stack.ring().leafSet();
       // A cached rejection was for another key, and may name nodes that have since left.
       List<Peer> near =
@@ -235,6 +244,11 @@ final class ServiceCalls {
         redirect(other, left -> askOwner(Optional.of(other.reached()), left));
       } else if (reply(result) instanceof ServiceStopping stopping) {
         bypass(stopping);
+      } else if (request.isForMember()
+          && result instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
+        isPossiblyHandled |= !wasAbsent;
+        endUnserved("member " + key + " is not running");
       } else {
         end(result);
       }
@@ -244,7 +258,7 @@ final class ServiceCalls {
       noteStopping(stopping);
       Optional<Peer> next =
           stopping.nextOwners().stream().filter(node -> !unavailable.contains(node)).findFirst();
-      if (next.isPresent()) {
+      if (next.isPresent() && !request.isForMember()) {
         detour(left -> askNextOwner(next.get(), left));
       } else {
         endUnserved("node " + stopping.by() + " is stopping, and no other node can take over");

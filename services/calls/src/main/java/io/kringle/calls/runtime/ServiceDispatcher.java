@@ -179,7 +179,9 @@ final class ServiceDispatcher {
       CallMessage.ServiceRequest request,
       Responder responder) {
     Service service = services.get(request.service());
-    if (inFlight.isStopping()) {
+    if (request.isForMember() && !delivery.key().equals(stack.ring().self().id())) {
+      responder.fail(Failure.of(Failure.Kind.NOT_FOUND, "another node owns the member's id"));
+    } else if (inFlight.isStopping()) {
       responder.reply(stopping(stack, delivery.key()));
     } else if (service == null) {
       responder.fail(
