@@ -76,8 +76,8 @@ public interface KringleServices {
    *
    * @param id the member's id, as 40 hexadecimal digits
    * @param timeout the maximum time to wait for the response; positive
-   * @return the response of the service. Fails with {@code UNAVAILABLE} if the member is stopping or
-   *     known not to run, and with {@code OUTCOME_UNKNOWN} if it may have received the request
+   * @return the response of the service. Fails with {@code UNAVAILABLE} if the member is stopping
+   *     or known not to run, and with {@code OUTCOME_UNKNOWN} if it may have received the request
    *     before it stopped
    */
   KringleFuture<byte[]> askMember(String id, String service, byte[] request, Duration timeout);

@@ -27,7 +27,7 @@ public final class UnfinishedException extends RuntimeException {
   /**
    * Returns an exception for work that may have taken effect. A service call fails with {@code
    * OUTCOME_UNKNOWN}, which is stored for deduplication unless the service is idempotent. For a
-   * task, the attempt fails.
+   * task, the attempt fails as if its worker had died.
    */
   public static UnfinishedException lost(String reason) {
     return new UnfinishedException(reason, true);

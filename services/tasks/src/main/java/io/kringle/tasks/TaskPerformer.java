@@ -65,9 +65,15 @@ public interface TaskPerformer {
      *
      * @param isFinal whether the task must not be retried
      * @param retryAfter replaces the delay of the retry policy
+     * @param isLost whether the process that ran the attempt went away
      */
-    record Failed(String reason, boolean isFinal, Optional<Duration> retryAfter)
+    record Failed(String reason, boolean isFinal, Optional<Duration> retryAfter, boolean isLost)
         implements Outcome {
+      /** Creates a failure that the handler has reported. */
+      public Failed(String reason, boolean isFinal, Optional<Duration> retryAfter) {
+        this(reason, isFinal, retryAfter, false);
+      }
+
       /** Creates a failure to which the retry policy applies. */
       public Failed(String reason) {
         this(reason, false, Optional.empty());

@@ -253,7 +253,8 @@ record NamedOperations(Operations table) {
         "services.askMember",
         at ->
             served(
-                at, () -> at.client().services().askMember(at.member().id(), at.name(), BYTES, TIME)),
+                at,
+                () -> at.client().services().askMember(at.member().id(), at.name(), BYTES, TIME)),
         PUBLISH);
     add(
         "services.askId",

@@ -261,7 +261,7 @@ public final class RestoreService {
                           row.key(),
                           RecordChecksum.close(replica.node.codec, value),
                           now,
- mergedFrom)));
+                          mergedFrom)));
     }
     lastRowAt = replica.log.last();
     verifier = Optional.empty();
@@ -300,7 +300,9 @@ public final class RestoreService {
     if (row.value() instanceof StoredState state) {
       RestorePlan plan = request.plan();
       long version =
-          request.isMerge() ? plan.mergedVersionOf(state.version()) : plan.versionOf(state.version());
+          request.isMerge()
+              ? plan.mergedVersionOf(state.version())
+              : plan.versionOf(state.version());
       long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
       return Optional.of(
           state

@@ -181,7 +181,8 @@ public final class RecordMachine {
   }
 
   /** Stores a row of a backup; returns false if the value that it replaces is corrupt. */
-  public boolean apply(long index, BackupMessage.Row row, long mergedFrom, Configuration configuration) {
+  public boolean apply(
+      long index, BackupMessage.Row row, long mergedFrom, Configuration configuration) {
     Id id = row.id();
     if (!configuration.arc().contains(id) || !BackupRows.isValid(row)) {
       return true;
@@ -193,7 +194,10 @@ public final class RecordMachine {
           .ifPresent(
               before ->
                   buffer.replace(
-                      id, row.key(), before, before.replacedBy(index, restored, mergedFrom, watermark)));
+                      id,
+                      row.key(),
+                      before,
+                      before.replacedBy(index, restored, mergedFrom, watermark)));
       return state.isPresent();
     }
     if (row.value() instanceof Stored.CollectionItem item) {

@@ -162,7 +162,8 @@ public sealed interface Entry extends Message {
    * @param value encoded as in storage, with its checksum
    * @param mergedFrom the version that a merged record had in the backup; 0 for any other row
    */
-  record RestoreRow(long term, String key, Bytes value, long time, long mergedFrom) implements Entry {}
+  record RestoreRow(long term, String key, Bytes value, long time, long mergedFrom)
+      implements Entry {}
 
   /** Closes the arc for a restore, or opens it again. */
   record MarkRestore(long term, RestorePlan plan, RestoreMark.Step step) implements Entry {}

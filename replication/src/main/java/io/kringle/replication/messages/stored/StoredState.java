@@ -404,7 +404,9 @@ public record StoredState(
   /**
    * Returns the state after a restore has replaced it. Neither version nor fence goes back, and a
    * value is neither removed nor made to expire sooner. A transaction with an intent here comes
-   * first, so the restored value supersedes its write. A merge skips no versions of a key that has reached {@code mergedFrom}, as in the ring that made the backup: a later restore must be able to exceed them.
+   * first, so the restored value supersedes its write. A merge skips no versions of a key that has
+   * reached {@code mergedFrom}, as in the ring that made the backup: a later restore must be able
+   * to exceed them.
    */
   public StoredState replacedBy(
       long entryIndex, StoredState restored, long mergedFrom, TombstoneWatermark watermark) {

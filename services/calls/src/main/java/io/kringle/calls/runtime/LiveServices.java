@@ -94,7 +94,8 @@ record LiveServices(
   }
 
   @Override
-  public KringleFuture<byte[]> askMember(String id, String service, byte[] request, Duration timeout) {
+  public KringleFuture<byte[]> askMember(
+      String id, String service, byte[] request, Duration timeout) {
     return ask(id, true, service, request, timeout);
   }
 
@@ -119,7 +120,8 @@ record LiveServices(
    */
   <A> KringleFuture<A> call(
       String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
-    OutgoingCall.Target target = new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service, false);
+    OutgoingCall.Target target =
+        new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service, false);
     OutgoingCall.Options options =
         new OutgoingCall.Options(how.timeout(), how.idempotencyKey(), how.priority());
     return new OutgoingCall<>(this, target, Bytes.of(request), options, answer).start();

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Sends this node's requests to services. A request goes to the owner of its key, unless {@link
  * OverloadedPeers} lists the owner. Then a node near the key substitutes, if the service allows
  * that, or the request is rejected locally. A stopping node names the next owners of the key, and
- * the first of them that is not stopping takes over. A request for a member goes to no other node. Used in steps of the node.
+ * the first of them that is not stopping takes over. A request for a member goes to no other node.
+ * Used in steps of the node.
  *
  * <p>Invariants: apart from stopping nodes, a request goes to the owner and at most three others,
  * once each. It goes to the next node only after the previous one has reported that it did nothing,

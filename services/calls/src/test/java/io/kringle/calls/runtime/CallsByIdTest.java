@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
-import io.kringle.KringleException.Kind;
 import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;

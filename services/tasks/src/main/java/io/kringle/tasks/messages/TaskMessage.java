@@ -261,6 +261,7 @@ public sealed interface TaskMessage extends Message {
    * @param micros the run time
    * @param isFinal whether the failure rules out further attempts
    * @param retryMillis the delay that replaces that of the retry policy
+   * @param isLost whether the attempt failed because the process that ran it went away
    */
   record AttemptResult(
       String id,
@@ -270,7 +271,8 @@ public sealed interface TaskMessage extends Message {
       boolean isReturned,
       long micros,
       boolean isFinal,
-      Optional<Long> retryMillis) {
+      Optional<Long> retryMillis,
+      boolean isLost) {
     public AttemptResult {
       result.ifPresent(TaskFields::result);
       Ranges.number("micros", micros);

@@ -353,6 +353,7 @@ final class LiveWorker implements Registration {
             cause instanceof NonRetryableException,
             cause instanceof RetryAfterException later
                 ? Optional.of(later.delay())
-                : Optional.empty());
+                : Optional.empty(),
+            ApiFailures.unfinished(thrown).isPresent());
   }
 }

@@ -55,6 +55,21 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
+  void theTaskOfADroppedStreamKeepsItsPosition() throws IOException {
+    add("moving/tasks");
+    add("moving/tasks");
+    JsonNode dropped;
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/moving/work")) {
+      dropped = worker.next();
+    }
+    await("/v1/queues/moving/tasks/" + dropped.path("task").asText(), "waiting");
+
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/moving/work")) {
+      assertThat(worker.next().path("task")).isEqualTo(dropped.path("task"));
+    }
+  }
+
+  @Test
   void oversizedTaskGets413StatingLimit() throws IOException {
     byte[] large = new byte[KringleQueue.MAX_TASK_BYTES + 1];
     assertProblem(post("/v1/queues/large/tasks", large), 413);

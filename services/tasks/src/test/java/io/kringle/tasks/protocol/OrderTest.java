@@ -9,6 +9,7 @@ import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.worker.QueueWorker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -133,6 +134,36 @@ final class OrderTest {
       @Override
       public void revoked(Run run) {}
     };
+  }
+
+  @Test
+  void aWorkerThatMovesToAnotherNodeContinuesWithItsNextTask() {
+    enqueue(3);
+    List<Consumer<Outcome>> unanswered = new ArrayList<>();
+    QueueWorker former =
+        fixture
+            .node(1)
+            .work(
+                1,
+                new TaskPerformer() {
+                  @Override
+                  public void perform(Run run, Consumer<Outcome> done) {
+                    unanswered.add(done);
+                  }
+
+                  @Override
+                  public void revoked(Run run) {}
+                });
+    fixture.cluster.run(Duration.ofSeconds(1));
+
+    // The leader hears of the new worker before the former node has noticed the loss.
+    fixture.workSlowly(2, 1, SLOW);
+    fixture.cluster.run(Duration.ofMillis(100));
+    former.stop();
+    unanswered.get(0).accept(new Outcome.Failed("disconnected", false, Optional.empty(), true));
+
+    fixture.awaitRuns(3);
+    assertThat(fixture.bodies()).isEqualTo(numbers(3));
   }
 
   @Test

@@ -90,6 +90,8 @@ final class QueueLimitsTest {
   void enforcesRateLimit() {
     fixture.limit(QueueLimits.NONE.withRate(20, Duration.ofSeconds(1)));
     fixture.cluster.nodes.forEach(this::work);
+    // Only established workers share the tasks from the first one on.
+    fixture.cluster.run(Duration.ofSeconds(1));
     enqueue(100);
     fixture.awaitRuns(100);
     for (int i = 20; i < 100; i++) {

@@ -88,7 +88,8 @@ enum PlantedTaskBug {
               told.isReturned(),
               told.micros(),
               told.isFinal(),
-              told.retryMillis());
+              told.retryMillis(),
+              told.isLost());
         }
       };
     }
@@ -432,7 +433,8 @@ enum PlantedTaskBug {
         result.isReturned(),
         result.micros(),
         isFinal,
-        retryMillis);
+        retryMillis,
+        result.isLost());
   }
 
   private static TaskMessage.NewTask with(

@@ -77,7 +77,9 @@ final class CompletionBatch {
       restore(attempt);
       return;
     }
-    if (result.reason().isPresent()) {
+    if (result.reason().isPresent() && result.isLost()) {
+      lose(attempt, result.reason().get());
+    } else if (result.reason().isPresent()) {
       fail(
           attempt,
           result.reason().get(),
@@ -101,9 +103,13 @@ final class CompletionBatch {
     return draft.hasCapacity() && restoredBytes <= TenantQueue.MAX_BYTES;
   }
 
-  /** Fails the attempt of a lost worker. The lease that has run out counts towards the back-off. */
+  /** Fails the attempt of a worker whose lease has run out. */
   void lose(Attempt attempt) {
-    String reason = partition.workerNames.of(attempt.claim()) + " was lost while it ran the task";
+    lose(attempt, partition.workerNames.of(attempt.claim()) + " was lost while it ran the task");
+  }
+
+  /** Deducts a lease from the back-off, so a task keeps its position unless it is lost often. */
+  private void lose(Attempt attempt, String reason) {
     fail(
         attempt, reason, false, backOffMillis(attempt) - partition.config.workerLease().toMillis());
   }

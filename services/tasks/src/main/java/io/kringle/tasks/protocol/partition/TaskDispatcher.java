@@ -29,6 +29,12 @@ final class TaskDispatcher {
   /** A busy worker gets a response within this time, so that it polls again within its lease. */
   private static final Duration BUSY_POLL_TIMEOUT = Duration.ofSeconds(1);
 
+  /**
+   * For this long, a new worker gets no task while other workers have attempts. It may be one of
+   * them that has moved here, and its former node needs a moment to hand back the earlier tasks.
+   */
+  private static final Duration HANDOVER = Duration.ofMillis(250);
+
   /** A response above this size takes no further task; the largest task still fits on top. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
@@ -49,15 +55,17 @@ final class TaskDispatcher {
   TaskDispatcher(PartitionState partition) {
     this.partition = partition;
 
-    partition
-        .attempts
-        .values()
-        .forEach(attempt -> worker(attempt.claim().node(), attempt.claim().session()));
+    for (PartitionState.Running attempt : partition.attempts.values()) {
+      // A worker of the previous leader is not new.
+      Worker known = worker(attempt.claim().node(), attempt.claim().session());
+      known.firstSeen = known.lastSeen - HANDOVER.toNanos();
+    }
   }
 
   private final class Worker {
     final Id node;
     final long session;
+    long firstSeen = partition.context.now();
     long lastSeen;
 
     /** The worker's unanswered poll. */
@@ -345,11 +353,20 @@ final class TaskDispatcher {
   private Optional<Worker> leastLoaded() {
     Worker max = null;
     for (Worker worker : workers.values()) {
-      if (worker.freeSlots() > (max == null ? 0 : max.freeSlots())) {
+      if (worker.freeSlots() > (max == null ? 0 : max.freeSlots()) && !awaitsHandover(worker)) {
         max = worker;
       }
     }
     return Optional.ofNullable(max);
+  }
+
+  private boolean awaitsHandover(Worker worker) {
+    return partition.context.now() - worker.firstSeen < HANDOVER.toNanos()
+        && partitions() == 1
+        && (partition.attempts.values().stream()
+                .anyMatch(attempt -> attempt.claim().session() != worker.session)
+            || workers.values().stream()
+                .anyMatch(other -> other.promised > 0 && other.session != worker.session));
   }
 
   private void decided(Map<Worker, List<PartitionState.Attempt>> given) {

@@ -244,7 +244,8 @@ final class PartitionPoller {
         failure.filter(TaskPerformer.Outcome.Failed::isFinal).isPresent(),
         failure
             .flatMap(TaskPerformer.Outcome.Failed::retryAfter)
-            .map(delay -> delay.plusNanos(999_999).toMillis()));
+            .map(delay -> delay.plusNanos(999_999).toMillis()),
+        failure.filter(TaskPerformer.Outcome.Failed::isLost).isPresent());
   }
 
   private void finish() {
