@@ -20,7 +20,9 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Unknown fields are always accepted, so that nodes with different versions of a class can work
- * together. If the mapper writes JSON, {@link KringleMap#update} also preserves unknown fields.
+ * together. If the mapper writes JSON, a node uses a copy of it that has all abilities of the
+ * default codec: it reads sealed interfaces of records, writes times in ISO-8601 and empty values
+ * as they are, preserves unknown fields, and refuses a value that would not read back equal.
  */
 public final class JacksonCodec implements KringleCodec {
   private final ObjectMapper mapper;

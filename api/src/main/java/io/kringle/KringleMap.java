@@ -21,8 +21,9 @@ import java.util.function.Function;
  *
  * <p>The key {@code 42} of the map {@code orders} is the key {@code orders/42} of the store, and
  * that whole key has at most 1 024 bytes. The node's {@link KringleCodec} converts the values. With
- * the default codec, a value reads back equal, including {@code java.time}, {@code Optional} and
- * {@code BigDecimal} components.
+ * a JSON codec, a value reads back equal, including {@code java.time}, {@code Optional} and {@code
+ * BigDecimal} components, or its write fails. Transient and ignored fields are not kept, nor is the
+ * class of a value that is declared as {@code Object}.
  *
  * <p>Each method has the guarantees, limits, threads and failures of its namesake in {@link
  * KringleStore}. In addition, a value that cannot be encoded or decoded fails with {@code INVALID}.
@@ -149,9 +150,10 @@ public interface KringleMap<V> {
 
   /**
    * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, stored fields
-   * that the type does not declare are preserved, unless they would change how the new value reads.
-   * The update fails with {@code INVALID} if that value could not be read, or if it changes a
-   * stored field that the type reads but does not write.
+   * that the type does not declare are preserved, unless they would change how the new value reads,
+   * or the new value was itself read elsewhere and has its own. The update fails with {@code
+   * INVALID} if that value could not be read, or if it changes a stored field that the type reads
+   * but does not write.
    *
    * @param change receives the current value, or empty if there is none. It may be called several
    *     times and may block

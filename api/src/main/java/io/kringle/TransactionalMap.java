@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A {@link KringleMap} within a {@link Transaction}, whose rules and limits apply. A value that
- * replaces one that the transaction has read keeps the fields that its class does not know.
+ * A {@link KringleMap} within a {@link Transaction}, whose rules and limits apply. A value that was
+ * read keeps the fields that its class does not know, under whichever key it is put. A new object
+ * inherits such fields only through {@link #update}.
  *
  * @param <V> the type of the values
  */

@@ -44,7 +44,7 @@ public final class KringleAutoConfiguration {
     builder.setApplication(environment.getProperty("spring.application.name", ""));
     new SettingsBinder(environment).bind().forEach(builder::set);
     meters.ifUnique(builder::meterRegistry);
-    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(ExactTimesMapper.of(own))));
+    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(own)));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return new NodeLifecycle(builder, entities, handlers, executors);
   }

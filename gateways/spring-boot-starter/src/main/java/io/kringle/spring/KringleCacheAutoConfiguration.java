@@ -55,7 +55,7 @@ public final class KringleCacheAutoConfiguration {
     return new KringleCacheManager(
         node.caches(),
         Optional.ofNullable(mapper.getIfUnique())
-            .map(ExactTimesMapper::of)
+            .map(DefaultMapper::adopt)
             .orElseGet(DefaultMapper::create),
         properties.forApplication(
             environment.getProperty("spring.application.name"),

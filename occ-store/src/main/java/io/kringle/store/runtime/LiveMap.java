@@ -21,6 +21,7 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
 import java.time.Duration;
 import java.util.Collection;
@@ -185,22 +186,28 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
       String key, Function<Optional<V>, Update<V>> change) {
     Objects.requireNonNull(change, "the change is null");
     return store
-        .updateEntry(storeKey(key), stored -> encode(stored, change.apply(current(stored))))
+        .updateEntry(
+            storeKey(key),
+            stored -> {
+              Optional<Original<V>> previous = original(stored);
+              return encode(previous, change.apply(previous.map(Original::value)));
+            })
         .thenApply(result -> new UpdateResult<>(result.written(), entry(result.entry())));
   }
 
-  private Optional<V> current(StoreEntry stored) {
+  private Optional<Original<V>> original(StoreEntry stored) {
     try {
-      return stored.value().map(type::read);
+      return stored.value().map(type::readOriginal);
     } catch (MalformedEntityException malformed) {
       throw new UpdateFunction.InvalidValueException(malformed);
     }
   }
 
-  Update<byte[]> encode(StoreEntry stored, Update<V> update) {
+  /** Serializes a decision, whose value is the next version of {@code previous} if there is one. */
+  Update<byte[]> encode(Optional<Original<V>> previous, Update<V> update) {
     try {
-      return stored.isPresent()
-          ? update.map(value -> type.replace(stored.value().orElseThrow(), value))
+      return previous.isPresent()
+          ? update.map(value -> type.replace(previous.get(), value))
           : update.map(type::write).withContentType(update.contentType(type.contentType()));
     } catch (IllegalArgumentException unwritable) {
       throw new UpdateFunction.InvalidValueException(unwritable);
@@ -285,8 +292,17 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   }
 
   Optional<V> decode(String storeKey, Optional<byte[]> value) {
+    return decode(storeKey, value, type::read);
+  }
+
+  Optional<Original<V>> decodeOriginal(StoreEntry stored) {
+    return decode(stored.key(), stored.value(), type::readOriginal);
+  }
+
+  private static <R> Optional<R> decode(
+      String storeKey, Optional<byte[]> value, Function<byte[], R> reader) {
     try {
-      return value.map(type::read);
+      return value.map(reader);
     } catch (MalformedEntityException malformed) {
       throw new KringleException(
           KringleException.Kind.INVALID,

@@ -81,7 +81,7 @@ final class LiveTransaction implements Transaction {
   }
 
   /** Returns the entry that the function sees, without reading from the ring. */
-  StoreEntry current(String key) {
+  private StoreEntry current(String key) {
     StoreEntry read = reads.getOrDefault(key, new StoreEntry(key, 0, Optional.empty()));
     Write write = writes.get(key);
     return write == null

@@ -2,6 +2,7 @@ package io.kringle.store.runtime;
 
 import io.kringle.TransactionalMap;
 import io.kringle.Update;
+import io.kringle.node.spi.json.Original;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,29 +21,30 @@ record LiveTransactionalMap<V>(LiveTransaction transaction, LiveMap<V> map, long
 
   @Override
   public void put(String key, V value) {
-    write(key, Update.set(value).withoutExpiry());
+    write(key, Optional.empty(), Update.set(value).withoutExpiry());
   }
 
   @Override
   public void put(String key, V value, Duration timeToLive) {
-    write(key, Update.set(value).withTimeToLive(timeToLive));
+    write(key, Optional.empty(), Update.set(value).withTimeToLive(timeToLive));
   }
 
   @Override
   public void delete(String key) {
-    write(key, Update.delete());
+    write(key, Optional.empty(), Update.delete());
   }
 
   @Override
   public void update(String key, Function<Optional<V>, Update<V>> change) {
-    write(key, change.apply(get(key)));
+    Optional<Original<V>> previous = map.decodeOriginal(transaction.get(map.storeKey(key)));
+    write(key, previous, change.apply(previous.map(Original::value)));
   }
 
-  private void write(String key, Update<V> update) {
+  private void write(String key, Optional<Original<V>> previous, Update<V> update) {
     transaction.checkOpen();
     String storeKey = map.storeKey(key);
     try {
-      transaction.write(storeKey, map.encode(transaction.current(storeKey), update), token);
+      transaction.write(storeKey, map.encode(previous, update), token);
     } catch (UpdateFunction.InvalidValueException unwritable) {
       throw transaction.reject(String.valueOf(unwritable.getMessage()));
     }

@@ -122,7 +122,9 @@ final class JsonRoundTripTest {
 
     Bytes stored = json("{\"extra\":-0.0," + text(codec.write(previous)).substring(1));
     for (Bytes written :
-        List.of(codec.merge(stored, value), codec.writeWithUnknown(stored, value))) {
+        List.of(
+            codec.merge(codec.readOriginal(stored), value),
+            codec.write(codec.readOriginal(stored), value))) {
       assertThat(codec.read(written)).isEqualTo(value);
       assertThat(text(written)).contains("\"extra\":-0.0");
     }
@@ -193,7 +195,7 @@ final class JsonRoundTripTest {
   void aMergeKeepsTrailingZeros() {
     JsonCodec<Numbers> codec = new JsonCodec<>(Numbers.class);
     Numbers next = new Numbers(new BigDecimal("100.00"), null, 0, -0.0, 0, null);
-    assertThat(text(codec.merge(json("{\"decimal\":99.50}"), next)))
+    assertThat(text(codec.merge(codec.readOriginal(json("{\"decimal\":99.50}")), next)))
         .isEqualTo("{\"decimal\":100.00,\"binary\":-0.0}");
   }
 

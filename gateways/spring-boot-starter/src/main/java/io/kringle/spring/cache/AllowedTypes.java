@@ -21,7 +21,7 @@ final class AllowedTypes {
           "boolean|byte|char|short|int|long|float|double"
               + "|java\\.lang\\.(String|Boolean|Byte|Character|Short|Integer|Long|Float|Double)"
               + "|java\\.math\\.Big(Decimal|Integer)|java\\.net\\.URI|java\\.time\\.[A-Z]\\w+"
-              + "|java\\.util\\.(UUID|Date|Locale|Currency)");
+              + "|java\\.util\\.(UUID|Date|Locale|Currency)|java\\.sql\\.(Date|Time)");
 
   /** Spring resolves the dimensions of an array by recursion. */
   private static final int MAX_NAME_CHARS = 1_000;
@@ -29,6 +29,7 @@ final class AllowedTypes {
   private final List<String> packages;
   private final Supplier<Stream<Class<?>>> ofMethods;
   private final Set<Class<?>> ofCalls = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> expected = ConcurrentHashMap.newKeySet();
   private final @Nullable ClassLoader classes;
 
   AllowedTypes(
@@ -41,12 +42,22 @@ final class AllowedTypes {
   /** Allows a type that the application asks for, as if a method declared it. */
   void declare(Class<?> type) {
     ofCalls.add(element(type));
+    expect(type);
+  }
+
+  /** Notes that the application uses the cache directly, for values of a type. */
+  void expect(Class<?> type) {
+    expected.add(type);
+  }
+
+  boolean isExpected(@Nullable Object value) {
+    return expected.stream().anyMatch(type -> value == null || type.isInstance(value));
   }
 
   /** Allows the class of a value that the application stores, if its package is allowed. */
   void learn(Class<?> type) {
     if (isInAllowedPackage(element(type).getName())) {
-      declare(type);
+      ofCalls.add(element(type));
     }
   }
 

@@ -10,25 +10,32 @@ import io.kringle.node.spi.json.Differences;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /**
  * Converts cached values to JSON that names their class, because Spring does not tell a cache which
  * type it expects. Thread-safe.
  *
  * <p>A value is {@code null}, {@code ["com.example.Order", {...}]}, or a container of values such
- * as {@code ["list", value, value]}. The fields of an object are read by their declared types.
+ * as {@code ["list", value, value]}. A {@code "row"} is a map that ignores the case of its keys.
+ * The fields of an object are read by their declared types.
  */
 final class CacheValues implements KringleCodec {
   /**
@@ -38,10 +45,15 @@ final class CacheValues implements KringleCodec {
   private static final Semaphore WRITERS =
       new Semaphore(2 * Runtime.getRuntime().availableProcessors());
 
+  private static final List<Class<?>> CONTAINERS = List.of(List.class, Set.class, Map.class);
+
   private final ObjectMapper mapper;
   private final AllowedTypes types;
+  private final Predicate<@Nullable Object> isResult;
 
-  CacheValues(ObjectMapper mapper, AllowedTypes types) {
+  /** {@code isResult} tests whether a method of the cache can return a value. */
+  CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable Object> isResult) {
+    this.isResult = isResult;
     this.mapper = mapper;
     this.types = types;
   }
@@ -67,6 +79,13 @@ final class CacheValues implements KringleCodec {
     try (JsonGenerator json = mapper.createGenerator(bytes)) {
       write(value, json);
     }
+    if (value != null && !isResult.test(value)) {
+      types.expect(
+          CONTAINERS.stream()
+              .filter(container -> container.isInstance(value))
+              .findFirst()
+              .orElse(value.getClass()));
+    }
     requireSame(value, read(bytes.toByteArray()));
     return bytes.toByteArray();
   }
@@ -82,11 +101,15 @@ final class CacheValues implements KringleCodec {
       writeContainer("optional", optional.stream().toList(), json);
     } else if (value instanceof Map<?, ?> map) {
       writeContainer(
-          "map",
+          Differences.ignoresCase(map) ? "row" : "map",
           map.entrySet().stream()
               .<Object>flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
               .toList(),
           json);
+    } else if (value instanceof Date time
+        && value.getClass().getName().equals("java.sql.Timestamp")) {
+      // Jackson would drop its microseconds. It goes by name, because its module is optional.
+      writeContainer("timestamp", List.of(time.toInstant()), json);
     } else {
       writeObject(value, json);
     }
@@ -139,7 +162,14 @@ final class CacheValues implements KringleCodec {
   @Nullable Object read(byte[] bytes) throws IOException {
     try (JsonParser json = mapper.createParser(bytes)) {
       json.nextToken();
-      return read(json);
+      Object value = read(json);
+      if (!isResult.test(value) && !types.isExpected(value)) {
+        throw new IOException(
+            "no method of this cache returns "
+                + (value == null ? "null" : "this " + value.getClass().getTypeName())
+                + "; declare collections as List, Set or Map");
+      }
+      return value;
     }
   }
 
@@ -156,6 +186,8 @@ final class CacheValues implements KringleCodec {
       case "set" -> new LinkedHashSet<>(readElements(json));
       case "optional" -> readElements(json).stream().filter(each -> each != null).findFirst();
       case "map" -> toMap(readElements(json));
+      case "row" -> toRow(toMap(readElements(json)));
+      case "timestamp" -> toTimestamp(readElements(json));
       default -> readObject(kind, json);
     };
   }
@@ -177,6 +209,24 @@ final class CacheValues implements KringleCodec {
       map.put(keysAndValues.get(i), keysAndValues.get(i + 1));
     }
     return map;
+  }
+
+  private static Map<?, ?> toRow(Map<?, ?> columns) throws IOException {
+    Map<String, @Nullable Object> row = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+    for (Map.Entry<?, ?> column : columns.entrySet()) {
+      if (!(column.getKey() instanceof String name)) {
+        throw new IOException("a column of the cached row has no name");
+      }
+      row.put(name, column.getValue());
+    }
+    return row;
+  }
+
+  private static Timestamp toTimestamp(List<@Nullable Object> content) throws IOException {
+    if (content.size() == 1 && content.get(0) instanceof Instant instant) {
+      return Timestamp.from(instant);
+    }
+    throw new IOException("the cached timestamp is not an instant");
   }
 
   private @Nullable Object readObject(String type, JsonParser json) throws IOException {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -34,6 +35,9 @@ public final class CachedMethods implements BeanPostProcessor {
 
   /** The types of the methods whose caches a {@code CacheResolver} chooses. */
   private final Set<Class<?>> ofAnyCache = ConcurrentHashMap.newKeySet();
+
+  /** The complete result types, by cache; those of any cache are under the empty name. */
+  private final Map<String, Set<ResolvableType>> results = new ConcurrentHashMap<>();
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
@@ -80,9 +84,11 @@ public final class CachedMethods implements BeanPostProcessor {
     }
     if (operation.getCacheNames().isEmpty() || !operation.getCacheResolver().isEmpty()) {
       collect(result, ofAnyCache, 0);
+      resultsOf("").add(result);
     }
     for (String cache : operation.getCacheNames()) {
       collect(result, byCache.computeIfAbsent(cache, absent -> ConcurrentHashMap.newKeySet()), 0);
+      resultsOf(cache).add(result);
     }
   }
 
@@ -96,6 +102,17 @@ public final class CachedMethods implements BeanPostProcessor {
         collect(argument, classes, depth + 1);
       }
     }
+  }
+
+  private Set<ResolvableType> resultsOf(String cache) {
+    return results.computeIfAbsent(cache, absent -> ConcurrentHashMap.newKeySet());
+  }
+
+  /** Returns whether a method of a cache can return a value, or no method names the cache. */
+  boolean canReturn(String cache, @Nullable Object value) {
+    return resultsOf(cache).isEmpty()
+        || Stream.concat(resultsOf(cache).stream(), resultsOf("").stream())
+            .anyMatch(result -> ResultTypes.canReturn(result, value));
   }
 
   Stream<Class<?>> typesOf(String cache) {

@@ -56,7 +56,10 @@ public final class KringleCacheManager implements CacheManager {
   private Cache create(String name) {
     AllowedTypes types =
         new AllowedTypes(properties.allowedPackages(), () -> methods.typesOf(name), classes);
-    CacheOptions options = properties.optionsOf(name).withCodec(new CacheValues(mapper, types));
+    CacheOptions options =
+        properties
+            .optionsOf(name)
+            .withCodec(new CacheValues(mapper, types, value -> methods.canReturn(name, value)));
     Failures failures = new Failures(name, properties.throwFailures(), outageEndNanos);
     RingCache cache =
         new RingCache(

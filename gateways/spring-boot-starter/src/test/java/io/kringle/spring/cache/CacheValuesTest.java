@@ -31,7 +31,8 @@ final class CacheValuesTest {
   private final CacheValues values =
       new CacheValues(
           DefaultMapper.create(),
-          new AllowedTypes(List.of("io.kringle.spring.cache"), Stream::empty, null));
+          new AllowedTypes(List.of("io.kringle.spring.cache"), Stream::empty, null),
+          value -> true);
 
   record Line(BigDecimal price, Optional<Instant> due) {}
 

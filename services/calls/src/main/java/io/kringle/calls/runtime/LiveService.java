@@ -8,6 +8,7 @@ import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
 import java.time.Duration;
 import java.util.List;
@@ -67,17 +68,23 @@ record LiveService<Q, A>(
         name,
         options,
         (bytes, call) -> {
-          Q request = read(bytes);
+          Original<Q> request = read(bytes);
           return handler
-              .apply(request, call.get())
-              .thenApply(
-                  answer -> answers.write(Objects.requireNonNull(answer, "it is null"), request));
+              .apply(request.value(), call.get())
+              .thenApply(answer -> write(request, Objects.requireNonNull(answer, "it is null")));
         });
   }
 
-  private Q read(byte[] request) {
+  /** A response of the request's class is the request's next version. */
+  private byte[] write(Original<Q> request, A answer) {
+    return answer.getClass() == request.value().getClass()
+        ? answers.write(request, answer)
+        : answers.write(answer);
+  }
+
+  private Original<Q> read(byte[] request) {
     try {
-      return requests.read(request);
+      return requests.readOriginal(request);
     } catch (MalformedEntityException mismatch) {
       throw new MalformedRequestException(mismatch);
     }

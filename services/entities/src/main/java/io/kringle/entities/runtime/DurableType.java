@@ -15,6 +15,7 @@ import io.kringle.entities.protocol.HostedType.Send;
 import io.kringle.entities.protocol.HostedType.TimerChange;
 import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.time.Duration;
@@ -91,14 +92,14 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   /** Each command gets a new copy of the state, so a function that mutates it does no harm. */
   private Result<Transition> decodeAndHandle(String key, Optional<Bytes> stored, Bytes payload) {
     C command;
-    S state;
+    Original<S> state;
     try {
       command = commands.read(payload.array().clone());
     } catch (MalformedEntityException mismatch) {
       return Result.failed(Payloads.invalidCommand(mismatch));
     }
     try {
-      state = states.read(stored.orElse(initialState).array().clone());
+      state = states.readOriginal(stored.orElse(initialState).array().clone());
     } catch (MalformedEntityException mismatch) {
       return Result.failed(
           Failure.Kind.REFUSED,
@@ -108,11 +109,11 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     }
     EntityEffect<S, C, R> effect =
         Objects.requireNonNull(
-            handler.handle(state, command, EntityEffect.none(key)), "it returned null");
+            handler.handle(state.value(), command, EntityEffect.none(key)), "it returned null");
     Optional<Bytes> next =
         effect
             .newState()
-            .map(value -> Payloads.readable("the state", states, states.write(value, state)))
+            .map(value -> Payloads.readable("the state", states, states.write(state, value)))
             .or(() -> effect.isDeleted() ? Optional.empty() : stored);
     List<Send> messages = new ArrayList<>(effect.messages().size());
     effect.messages().forEach(message -> messages.add(encode(message)));

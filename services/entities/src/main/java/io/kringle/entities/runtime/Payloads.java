@@ -31,7 +31,9 @@ final class Payloads {
   static Bytes readable(String name, PayloadType<?> type, byte[] value) {
     Bytes limited = limited(name, value);
     try {
-      type.read(value);
+      if (!type.checksWrites()) {
+        type.read(value);
+      }
     } catch (MalformedEntityException unreadable) {
       throw new IllegalArgumentException(
           name + " could not be read back: " + unreadable.getMessage(), unreadable);

@@ -325,7 +325,7 @@ final class LiveWorker implements Registration {
 
   /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
   private TaskPerformer.Outcome done(Optional<?> result) {
-    Optional<Bytes> bytes = result.map(types::write).map(Bytes::of);
+    Optional<Bytes> bytes = result.map(types::writeForDisplay).map(Bytes::of);
     Optional<Bytes> kept = bytes.filter(all -> all.size() <= KringleQueue.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(

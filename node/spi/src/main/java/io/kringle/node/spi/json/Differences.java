@@ -1,20 +1,32 @@
 package io.kringle.node.spi.json;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,27 +35,36 @@ import org.jspecify.annotations.Nullable;
  * JSON omits exactly the fields that get lost.
  */
 public final class Differences {
+  /** What JSON writes as {@code null}. */
+  private static final List<Object> NULLS =
+      List.of(
+          Optional.empty(),
+          OptionalInt.empty(),
+          OptionalLong.empty(),
+          OptionalDouble.empty(),
+          NullNode.getInstance());
+
   private final boolean includesTransient;
+
+  /** The format whose documented losses are no differences; null for an exact comparison. */
+  private final @Nullable JsonFormat format;
 
   /** The comparison for which this one tries a match, and which it must not affect. */
   private final @Nullable Differences outer;
 
-  /** The values with which each copy has been compared. Weak keys compare by identity. */
-  private final Map<Object, List<Object>> visited =
-      Caffeine.newBuilder()
-          .weakKeys()
-          .executor(Runnable::run)
-          .<Object, List<Object>>build()
-          .asMap();
+  /** The values with which each copy has been compared. */
+  private final IdentityHashMap<Object, List<Object>> visited = new IdentityHashMap<>(4);
 
-  private Differences(boolean includesTransient, @Nullable Differences outer) {
-    this.outer = outer;
+  private Differences(
+      boolean includesTransient, @Nullable JsonFormat format, @Nullable Differences outer) {
     this.includesTransient = includesTransient;
+    this.format = format;
+    this.outer = outer;
   }
 
   /** Returns the innermost fields that differ, such as {@code Order.total}. */
   static Set<String> inAllFields(Object value, Object copy) {
-    return new Differences(true, null).between(value, copy, "the value");
+    return new Differences(true, null, null).between(value, copy, null);
   }
 
   /**
@@ -51,10 +72,33 @@ public final class Differences {
    * only if its class has an {@code equals} that fails.
    */
   public static Set<String> inState(@Nullable Object value, @Nullable Object copy) {
-    return new Differences(false, null).between(value, copy, "the value");
+    return new Differences(false, null, null).between(value, copy, null);
   }
 
-  private Set<String> between(@Nullable Object value, @Nullable Object copy, String place) {
+  /**
+   * Like {@link #inState}, without what users of JSON expect to lose: transient and ignored fields,
+   * the classes of collections, and the classes of values that are declared as {@code Object}.
+   */
+  static Set<String> inWhatJsonKeeps(Object value, Object copy, JsonFormat format) {
+    return new Differences(false, format, null).between(value, copy, null);
+  }
+
+  /** Returns whether a map finds a key whatever its case, as a row of a JDBC query does. */
+  public static boolean ignoresCase(Map<?, ?> map) {
+    for (Object key : map.keySet()) {
+      if (key instanceof String name) {
+        String upper = name.toUpperCase(Locale.ROOT);
+        String other = upper.equals(name) ? name.toLowerCase(Locale.ROOT) : upper;
+        if (!other.equals(name)) {
+          return map.containsKey(other) && map.keySet().stream().noneMatch(other::equals);
+        }
+      }
+    }
+    return false;
+  }
+
+  private Set<String> between(
+      @Nullable Object value, @Nullable Object copy, @Nullable Field place) {
     Set<String> found = new LinkedHashSet<>();
     compare(value, copy, place, found);
     return found;
@@ -63,13 +107,47 @@ public final class Differences {
   // Justification: an object needs no comparison with itself, whatever its equals does.
   @SuppressWarnings("ReferenceEquality")
   private void compare(
-      @Nullable Object value, @Nullable Object copy, String place, Set<String> found) {
-    if (value == copy) {
+      @Nullable Object value, @Nullable Object copy, @Nullable Field place, Set<String> found) {
+    if (value == copy || (format != null && isExpectedLoss(value, copy, place))) {
       return;
     }
     if (value == null || copy == null || !compareParts(value, copy, place, found)) {
-      found.add(place);
+      found.add(
+          place == null
+              ? "the value"
+              : place.getDeclaringClass().getSimpleName() + "." + place.getName());
     }
+  }
+
+  private static boolean isExpectedLoss(
+      @Nullable Object value, @Nullable Object copy, @Nullable Field place) {
+    if (value == null || copy == null) {
+      Object other = value == null ? copy : value;
+      return other != null && NULLS.contains(other);
+    }
+    if (value instanceof JsonNode) {
+      return copy instanceof JsonNode;
+    }
+    // Jackson chooses one of these classes only where the declared type leaves the choice.
+    boolean isUntyped =
+        value.getClass() != copy.getClass()
+            && Fields.isJdk(copy.getClass())
+            && (copy instanceof String
+                || copy instanceof Number
+                || copy instanceof Boolean
+                || (copy instanceof List<?> && !(value instanceof Collection<?>))
+                || (copy instanceof Map<?, ?> && !(value instanceof Map<?, ?>)));
+    // The reader of a raw generic class would get a map where the compiler promises an object.
+    return isUntyped
+        && (place == null
+            || !Fields.areAccessible(value.getClass())
+            || !hasTypeVariable(place.getGenericType()));
+  }
+
+  private static boolean hasTypeVariable(Type type) {
+    return type instanceof TypeVariable<?>
+        || (type instanceof ParameterizedType generic
+            && Stream.of(generic.getActualTypeArguments()).anyMatch(Differences::hasTypeVariable));
   }
 
   @SuppressWarnings("ReferenceEquality") // Justification: equals may not end on a cycle.
@@ -79,7 +157,8 @@ public final class Differences {
   }
 
   /** Returns false if the objects differ as a whole, rather than in a part. */
-  private boolean compareParts(Object value, Object copy, String place, Set<String> found) {
+  private boolean compareParts(
+      Object value, Object copy, @Nullable Field place, Set<String> found) {
     Class<?> type = value.getClass();
     boolean isSameClass = type == copy.getClass();
     if (value instanceof Collection<?> || value instanceof Map<?, ?>) {
@@ -107,7 +186,12 @@ public final class Differences {
               : compareInOrder(
                   Arrays.asList((Object[]) value), Arrays.asList((Object[]) copy), place, found));
     }
-    if (value instanceof Enum<?> || !Fields.areAccessible(type)) {
+    if (value instanceof Lock || value instanceof ReadWriteLock) {
+      return isSameClass;
+    }
+    if (value instanceof Enum<?>
+        || !Fields.areAccessible(type)
+        || (format != null && Fields.hasEquals(type) && format.hasOwnSerializer(type))) {
       // Classes such as AtomicLong show their state only as text. A plain Object has none.
       return Fields.hasEquals(type)
           ? value.equals(copy)
@@ -125,30 +209,39 @@ public final class Differences {
     }
     visited.computeIfAbsent(copy, none -> new ArrayList<>()).add(value);
     for (Field field : Fields.of(value.getClass())) {
-      if (!field.isSynthetic()
-          && (includesTransient
-              || !Modifier.isTransient(field.getModifiers())
-              || (Fields.hasEquals(value.getClass()) && !value.equals(copy)))) {
-        String place = field.getDeclaringClass().getSimpleName() + "." + field.getName();
-        compare(Fields.get(field, value), Fields.get(field, copy), place, found);
+      if (!field.isSynthetic() && counts(field, value, copy)) {
+        compare(Fields.get(field, value), Fields.get(field, copy), field, found);
       }
     }
   }
 
-  private boolean compareContents(Object value, Object copy, String place, Set<String> found) {
+  private boolean counts(Field field, Object value, Object copy) {
+    boolean isTransient = Modifier.isTransient(field.getModifiers());
+    if (format != null) {
+      return !isTransient && !format.ignores(value.getClass(), field);
+    }
+    return includesTransient
+        || !isTransient
+        || (Fields.hasEquals(value.getClass()) && !value.equals(copy));
+  }
+
+  private boolean compareContents(
+      Object value, Object copy, @Nullable Field place, Set<String> found) {
     if (value instanceof Map<?, ?> one) {
-      return copy instanceof Map<?, ?> other && compareInAnyOrder(one, other, place, found);
+      return copy instanceof Map<?, ?> other
+          && (format != null || ignoresCase(one) == ignoresCase(other))
+          && compareInAnyOrder(one, other, place, found);
     }
     if (value instanceof Set<?> one && copy instanceof Set<?> other) {
       return compareInAnyOrder(asKeys(one), asKeys(other), place, found);
     }
     return copy instanceof Collection<?> other
-        && !(value instanceof Set<?> || copy instanceof Set<?>)
+        && (format != null || !(value instanceof Set<?> || copy instanceof Set<?>))
         && compareInOrder((Collection<?>) value, other, place, found);
   }
 
   private boolean compareInOrder(
-      Collection<?> value, Collection<?> copy, String place, Set<String> found) {
+      Collection<?> value, Collection<?> copy, @Nullable Field place, Set<String> found) {
     if (value.size() != copy.size()) {
       return false;
     }
@@ -158,7 +251,7 @@ public final class Differences {
   }
 
   private boolean matches(@Nullable Object value, @Nullable Object copy) {
-    return new Differences(includesTransient, this).between(value, copy, "").isEmpty();
+    return new Differences(includesTransient, format, this).between(value, copy, null).isEmpty();
   }
 
   private static Map<?, ?> asKeys(Set<?> elements) {
@@ -168,7 +261,7 @@ public final class Differences {
   }
 
   private boolean compareInAnyOrder(
-      Map<?, ?> value, Map<?, ?> copy, String place, Set<String> found) {
+      Map<?, ?> value, Map<?, ?> copy, @Nullable Field place, Set<String> found) {
     if (value.size() != copy.size()) {
       return false;
     }
@@ -176,6 +269,10 @@ public final class Differences {
     copy.forEach((key, each) -> unmatched.put(key, new SimpleImmutableEntry<>(key, each)));
     for (Map.Entry<?, ?> entry : value.entrySet()) {
       Map.Entry<?, ?> match = unmatched.get(entry.getKey());
+      if (match == null && format != null) {
+        // An untyped key reads as its text.
+        match = unmatched.get(String.valueOf(entry.getKey()));
+      }
       if (match == null) {
         // The key may have no equals.
         match =

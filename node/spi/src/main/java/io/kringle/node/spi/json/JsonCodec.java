@@ -1,16 +1,13 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.common.Bytes;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +19,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Converts values to and from JSON, and preserves fields that the type does not declare.
+ * Converts values to and from JSON. A value is written only if it reads back equal, and with the
+ * unknown fields that {@link Succession} assigns to it.
  *
  * <p>{@link #merge} changes stored JSON only where the new value differs from the stored one:
  *
@@ -32,7 +30,7 @@ import java.util.function.Predicate;
  *       unknown fields, and an object that could only be read as null is not lost;
  *   <li>a changed field is replaced, field by field if both values are objects;
  *   <li>a field that the type no longer writes, such as a removed map entry, is removed;
- *   <li>a changed list is replaced as a whole, including the unknown fields of its elements.
+ *   <li>a changed list, and an object that was read elsewhere, replace what is stored as a whole.
  * </ul>
  *
  * <p>All of this holds only as far as the result reads back as the new value. A stored field that
@@ -49,31 +47,31 @@ public final class JsonCodec<T> {
 
   private final String typeName;
   private final ObjectReader values;
-  private final ObjectReader exactValues;
   private final ObjectWriter writer;
   private final ObjectWriter treeWriter;
   private final ObjectMapper mapper;
-  private final boolean isSealedWithTypeId;
+  private final JsonFormat format;
+  private final PlainValues.Slot declared;
 
   /**
    * Creates a codec that supports {@code java.time} and {@code Optional}, and keeps numbers exact.
    */
   public JsonCodec(Class<T> type) {
-    this(type, DefaultMapper.INSTANCE);
+    this(type, JsonFormat.DEFAULT);
   }
 
-  /** Creates a codec with a custom mapper. Unknown fields are always accepted. */
-  public JsonCodec(Type type, ObjectMapper mapper) {
+  JsonCodec(Type type, JsonFormat format) {
     this.typeName = type instanceof Class<?> raw ? raw.getSimpleName() : type.getTypeName();
-    this.mapper = mapper;
+    this.format = format;
+    this.mapper = format.mapper;
+    this.declared = format.plainValues.slot(mapper.constructType(type));
     this.values =
         mapper
             .readerFor(mapper.constructType(type))
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    this.exactValues = values.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    this.isSealedWithTypeId =
-        type instanceof Class<?> raw && raw.isSealed() && hasTypeId(raw, mapper);
+    boolean isSealedWithTypeId =
+        type instanceof Class<?> raw && raw.isSealed() && SealedTypes.hasTypeId(raw, mapper);
     // Sealed types and the elements of a generic type get their type ids only from the declared
     // type.
     this.writer =
@@ -83,25 +81,41 @@ public final class JsonCodec<T> {
     this.treeWriter = mapper.writer().withoutRootName();
   }
 
-  private static boolean hasTypeId(Class<?> type, ObjectMapper mapper) {
-    SerializationConfig config = mapper.getSerializationConfig();
-    AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
-    return config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, annotated) != null;
-  }
-
-  /** Returns whether another codec can read what this one writes for a value of both types. */
-  boolean canWriteFor(JsonCodec<?> other) {
-    return mapper == other.mapper && (isSealedWithTypeId || !other.isSealedWithTypeId);
-  }
-
   /**
-   * Deserializes a value.
+   * Deserializes a value, whose objects keep their unknown fields.
    *
    * @throws MalformedEntityException if the JSON is malformed, is null or does not match the type
    */
   public T read(Bytes json) {
+    return read(json, new UnknownProperties(format::writes));
+  }
+
+  /** Like {@link #read}, for a value that is about to be changed. */
+  public Original<T> readOriginal(Bytes json) {
+    UnknownProperties unknown = new UnknownProperties(format::writes);
+    T value = read(json, unknown);
     try {
-      T value = values.readValue(json.array());
+      return new Original<>(value, json, unknown.isEmpty() ? null : JsonDocument.of(value, writer));
+    } catch (IOException unwritable) {
+      // A class that can only be read, such as that of a request, has no next version.
+      return new Original<>(value, json, null);
+    }
+  }
+
+  private T read(Bytes json, UnknownProperties unknown) {
+    T value = decode(unknown.listenTo(values), json);
+    unknown.remember();
+    ReadObjects.add(value);
+    return value;
+  }
+
+  private T decode(Bytes json) {
+    return decode(values, json);
+  }
+
+  private T decode(ObjectReader reader, Bytes json) {
+    try {
+      T value = reader.readValue(json.array());
       if (value == null) {
         throw new IOException("the JSON is null");
       }
@@ -111,69 +125,82 @@ public final class JsonCodec<T> {
     }
   }
 
-  /** Deserializes a value; returns empty if the JSON has unknown fields or does not match. */
-  Optional<T> readExactly(Bytes json) {
-    try {
-      return Optional.ofNullable(exactValues.readValue(json.array()));
-    } catch (IOException | RuntimeException mismatch) {
-      return Optional.empty();
-    }
-  }
-
-  /** Serializes a value together with the unknown fields of {@code original}. */
-  public Bytes writeWithUnknown(Bytes original, Object value) {
-    UnknownProperties unknown = new UnknownProperties();
-    try {
-      Object before = unknown.listenTo(values).readValue(original.array());
-      ByteArrayOutputStream whole = new ByteArrayOutputStream();
-      try (JsonGenerator generator = unknown.addingTo(mapper.createGenerator(whole))) {
-        writer.writeValue(generator, before);
-      }
-      Bytes plain = bytes(value);
-      JsonNode after = parse(plain);
-      JsonNode extended = after.deepCopy();
-      UnknownProperties.copy(parse(Bytes.of(whole.toByteArray())), parse(bytes(before)), extended);
-      return tryRead(plain)
-          .map(copy -> JsonMerge.merge(extended, after, after, readsAs(value, copy, plain)))
-          .map(merged -> bytes(treeWriter, merged))
-          .orElse(plain);
-    } catch (IOException e) {
-      throw malformed(original, e);
-    }
-  }
-
   /**
-   * Serializes a value.
+   * Serializes a value, with the unknown fields that its objects were read with.
    *
    * @throws NullPointerException if the value is null
-   * @throws IllegalArgumentException if Jackson cannot serialize it, or produces {@code null}
+   * @throws IllegalArgumentException if Jackson cannot serialize it, or if it would not read back
+   *     equal
    */
   public Bytes write(T value) {
-    return bytes(value);
+    return write(JsonDocument.EMPTY, value);
+  }
+
+  /** Like {@link #write(Object)}, for the next version of a value. */
+  public Bytes write(Original<?> previous, T value) {
+    return write(Objects.requireNonNullElse(previous.document, JsonDocument.EMPTY), value);
+  }
+
+  private Bytes write(JsonDocument previous, T value) {
+    Bytes plain = bytes(value);
+    if (!declared.holds(value)) {
+      readBack(value, plain);
+    }
+    if (!ReadObjects.mayHaveUnknownFields()) {
+      return plain;
+    }
+    Succession succession = new Succession(previous, document(value));
+    if (!succession.hasUnknownFields()) {
+      return plain;
+    }
+    ObjectNode after = wrapped(plain);
+    Predicate<JsonNode> readsBack = readsAs(value, decode(plain), plain);
+    return bytes(
+        treeWriter,
+        JsonMerge.merge(JsonMerge.wrap(succession.extended()), after, after, readsBack));
+  }
+
+  /** Returns the copy that a reader would get, unless it differs from the value. */
+  private T readBack(T value, Bytes json) {
+    T copy;
+    try {
+      copy = decode(json);
+    } catch (MalformedEntityException unreadable) {
+      throw new IllegalArgumentException(
+          "the value could not be read back: " + unreadable.getMessage(), unreadable);
+    }
+    Set<String> changed = Differences.inWhatJsonKeeps(value, copy, format);
+    if (!changed.isEmpty()) {
+      throw new IllegalArgumentException(
+          String.join(", ", changed)
+              + " would not read back from JSON as it is: declare its exact type and let Jackson"
+              + " write and read it unchanged, or mark a field that may be lost as transient or"
+              + " @JsonIgnore");
+    }
+    return copy;
   }
 
   /**
-   * Merges a value into the JSON from which the previous value was read.
+   * Merges the next version of a value into the JSON from which the previous one was read.
    *
-   * @throws MalformedEntityException as for {@link #read}
-   * @throws IllegalArgumentException if Jackson cannot serialize the value or read it back, or if
-   *     the value changes a stored field that its class does not write
+   * @throws MalformedEntityException if that JSON exceeds the parser's limits
+   * @throws IllegalArgumentException as for {@link #write(Object)}, or if the value changes a
+   *     stored field that its class does not write
    */
-  public Bytes merge(Bytes original, T value) {
-    Bytes before = bytes(read(original));
+  public Bytes merge(Original<T> previous, T value) {
+    Bytes original = previous.bytes;
+    Bytes before = bytes(decode(original));
     Bytes plain = bytes(value);
-    T copy;
-    try {
-      copy = read(plain);
-    } catch (MalformedEntityException unreadable) {
-      throw new IllegalArgumentException(
-          "the new value could not be read back: " + unreadable.getMessage(), unreadable);
-    }
+    T copy = readBack(value, plain);
+    ObjectNode stored = wrapped(original);
+    ObjectNode known = wrapped(before);
+    ObjectNode after = wrapped(plain);
+    new Succession(
+            Objects.requireNonNullElseGet(previous.document, () -> document(previous.value())),
+            document(value))
+        .align(stored, known, after);
     Bytes merged =
-        bytes(
-            treeWriter,
-            JsonMerge.merge(
-                parse(original), parse(before), parse(plain), readsAs(value, copy, plain)));
+        bytes(treeWriter, JsonMerge.merge(stored, known, after, readsAs(value, copy, plain)));
     if (!Differences.inAllFields(value, copy).isEmpty()) {
       requireNoStoredFieldLost(original, before, value, merged);
     }
@@ -200,7 +227,7 @@ public final class JsonCodec<T> {
   private Set<String> differences(Object one, Object other, Bytes json) {
     Set<String> fields = Differences.inAllFields(one, other);
     if (!fields.isEmpty()) {
-      fields.removeAll(Differences.inAllFields(read(json), read(json)));
+      fields.removeAll(Differences.inAllFields(decode(json), decode(json)));
     }
     return fields;
   }
@@ -209,9 +236,9 @@ public final class JsonCodec<T> {
   private void requireNoStoredFieldLost(Bytes original, Bytes before, T value, Bytes merged) {
     Set<String> lost =
         tryRead(before)
-            .map(copy -> differences(read(original), copy, original))
+            .map(copy -> differences(decode(original), copy, original))
             .orElseGet(LinkedHashSet::new);
-    lost.retainAll(Differences.inAllFields(value, read(merged)));
+    lost.retainAll(Differences.inAllFields(value, decode(merged)));
     if (!lost.isEmpty()) {
       throw new IllegalArgumentException(
           String.join(", ", lost)
@@ -221,16 +248,24 @@ public final class JsonCodec<T> {
 
   private Optional<T> tryRead(Bytes json) {
     try {
-      return Optional.of(read(json));
+      return Optional.of(decode(json));
     } catch (MalformedEntityException mismatch) {
       return Optional.empty();
     }
   }
 
-  private JsonNode parse(Bytes json) {
+  private JsonDocument document(T value) {
+    try {
+      return JsonDocument.of(value, writer);
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
+  }
+
+  private ObjectNode wrapped(Bytes json) {
     try (JsonParser parser = mapper.createParser(json.array())) {
       parser.nextToken();
-      return JsonTrees.read(parser);
+      return JsonMerge.wrap(JsonTrees.read(parser));
     } catch (IOException e) {
       throw malformed(json, e);
     }
@@ -258,9 +293,13 @@ public final class JsonCodec<T> {
       }
       return Bytes.of(json);
     } catch (IOException e) {
-      throw new IllegalArgumentException(
-          typeName + " cannot be written as JSON: " + firstLine(e), e);
+      throw unwritable(e);
     }
+  }
+
+  private IllegalArgumentException unwritable(IOException e) {
+    return new IllegalArgumentException(
+        typeName + " cannot be written as JSON: " + firstLine(e), e);
   }
 
   private void checkReadLimits(byte[] json) throws IOException {

@@ -38,22 +38,23 @@ final class JsonMerge {
 
   private final List<Edit> accepted = new ArrayList<>();
 
-  private JsonMerge(JsonNode after, Predicate<JsonNode> readsBack) {
-    this.plain = wrap(after);
+  private JsonMerge(ObjectNode after, Predicate<JsonNode> readsBack) {
+    this.plain = after;
     this.readsBack = readsBack;
   }
 
   /**
-   * Returns {@code after}, or a tree that has passed {@code readsBack}.
+   * Returns {@code after}, or a tree that has passed {@code readsBack}. The arguments are
+   * {@linkplain #wrap wrapped}, and the result is not.
    *
    * @param stored the original
    * @param before the original after a round trip through the type
    * @param after the serialized new value
    */
   static JsonNode merge(
-      JsonNode stored, JsonNode before, JsonNode after, Predicate<JsonNode> readsBack) {
+      ObjectNode stored, ObjectNode before, ObjectNode after, Predicate<JsonNode> readsBack) {
     JsonMerge merge = new JsonMerge(after, readsBack);
-    merge.propose(List.of(), wrap(stored), wrap(before), merge.plain);
+    merge.propose(List.of(), stored, before, after);
     List<List<Edit>> rejected = new ArrayList<>();
     merge.accept(List.copyOf(merge.proposed.values()), rejected);
     rejected.stream()
@@ -64,7 +65,8 @@ final class JsonMerge {
     return merge.edited(merge.accepted);
   }
 
-  private static ObjectNode wrap(JsonNode root) {
+  /** Makes the root a field like any other. */
+  static ObjectNode wrap(JsonNode root) {
     return JsonNodeFactory.instance.objectNode().set(ROOT, root);
   }
 

@@ -1,33 +1,37 @@
 package io.kringle.node.spi.json;
 
 import io.kringle.common.Bytes;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Serializes values as JSON, and preserves the fields that their type does not declare. */
 record JsonPayload<T>(JsonCodec<T> codec, Optional<String> contentType) implements PayloadType<T> {
-  /** Shared by all types, because a request may be forwarded as a task or a message. */
-  private static final JsonOriginals ORIGINALS = new JsonOriginals();
-
   @Override
   public byte[] write(T value) {
-    return write(value, value);
+    return codec.write(value).array();
   }
 
   @Override
-  public byte[] write(T response, Object request) {
-    return ORIGINALS
-        .write(codec, Objects.requireNonNull(response, "the value is null"), request)
-        .array();
+  public byte[] write(Original<?> previous, T value) {
+    return codec.write(previous, value).array();
   }
 
   @Override
-  public byte[] replace(byte[] stored, T value) {
-    return codec.merge(Bytes.of(stored), value).array();
+  public byte[] replace(Original<T> stored, T value) {
+    return codec.merge(stored, value).array();
+  }
+
+  @Override
+  public boolean checksWrites() {
+    return true;
   }
 
   @Override
   public T read(byte[] bytes) {
-    return ORIGINALS.read(codec, Bytes.of(bytes));
+    return codec.read(Bytes.of(bytes));
+  }
+
+  @Override
+  public Original<T> readOriginal(byte[] bytes) {
+    return codec.readOriginal(Bytes.of(bytes));
   }
 }

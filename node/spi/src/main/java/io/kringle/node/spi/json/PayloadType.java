@@ -1,5 +1,6 @@
 package io.kringle.node.spi.json;
 
+import io.kringle.common.Bytes;
 import java.util.Optional;
 
 /** Serializes the map values, requests, responses, messages or tasks of one type. Thread-safe. */
@@ -8,17 +9,18 @@ public interface PayloadType<T> {
   /**
    * Serializes a value.
    *
-   * @throws IllegalArgumentException if the codec cannot serialize it
+   * @throws IllegalArgumentException if the codec cannot serialize it, or if its JSON would not
+   *     read back equal
    */
   byte[] write(T value);
 
-  /** Serializes a response, with the unknown fields of the request if both have the same class. */
-  default byte[] write(T response, Object request) {
-    return write(response);
+  /** Serializes the next version of a value, with the unknown fields of the previous one. */
+  default byte[] write(Original<?> previous, T value) {
+    return write(value);
   }
 
-  /** Serializes a value that replaces {@code stored}, and keeps the unknown fields of that. */
-  default byte[] replace(byte[] stored, T value) {
+  /** Like {@link #write(Original, Object)}, and keeps what has not changed as it is stored. */
+  default byte[] replace(Original<T> stored, T value) {
     return write(value);
   }
 
@@ -28,6 +30,16 @@ public interface PayloadType<T> {
    * @throws MalformedEntityException if the bytes do not match the type
    */
   T read(byte[] bytes);
+
+  /** Like {@link #read}, for a value that a function turns into its next version. */
+  default Original<T> readOriginal(byte[] bytes) {
+    return new Original<>(read(bytes), Bytes.of(bytes), null);
+  }
+
+  /** Returns whether {@link #write(Object)} refuses every value that could not be read. */
+  default boolean checksWrites() {
+    return false;
+  }
 
   /** Returns the media type of the serialized values, if the codec has one. */
   Optional<String> contentType();

@@ -4,6 +4,8 @@ import io.kringle.JacksonCodec;
 import io.kringle.KringleCodec;
 import io.kringle.TypeToken;
 import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -24,15 +26,27 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
   }
 
   /**
-   * Serializes a value that has no declared type. A record of a sealed interface gets its type id,
-   * so that it can be read as either.
+   * Serializes a value that has no declared type, and that is read as its own class. A record of a
+   * sealed interface gets its type id, so that it can be read as either.
    */
   public byte[] write(Object value) {
-    // For the value's own class, Jackson would also look for a deserializer, which may not exist.
-    boolean isUntyped = isJson() && !(value instanceof byte[]);
+    Class<?> own =
+        value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    boolean isContainer = value instanceof Collection<?> || value instanceof Map<?, ?>;
+    // Nobody can name the class of such a value, or the types of its contents.
+    boolean isUntyped = isContainer || Fields.isJdk(own) || own.getTypeParameters().length > 0;
+    return write(value, isUntyped ? Object.class : own);
+  }
+
+  /** Like {@link #write(Object)}, for a value that is only ever shown, and needs no constructor. */
+  public byte[] writeForDisplay(Object value) {
+    return write(value, Object.class);
+  }
+
+  private byte[] write(Object value, Class<?> readAs) {
     Class<?> type =
-        isUntyped
-            ? SealedTypes.interfaceOf(value.getClass()).orElse(Object.class)
+        isJson() && !(value instanceof byte[])
+            ? SealedTypes.interfaceOf(value.getClass()).orElse(readAs)
             : value.getClass();
     return create(type).write(value);
   }
@@ -45,9 +59,13 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
     if (type == byte[].class) {
       return new CodecPayload<>(CodecPayload.BYTES, type);
     }
-    KringleCodec chosen = codec.orElseGet(() -> JacksonCodec.of(DefaultMapper.INSTANCE));
-    return isJson() && chosen instanceof JacksonCodec jackson
-        ? new JsonPayload<>(new JsonCodec<>(type, jackson.mapper()), jackson.contentType())
-        : new CodecPayload<>(chosen, type);
+    if (codec.isPresent() && !isJson()) {
+      return new CodecPayload<>(codec.get(), type);
+    }
+    JsonFormat format =
+        codec
+            .map(jackson -> JsonFormat.adopting(((JacksonCodec) jackson).mapper()))
+            .orElse(JsonFormat.DEFAULT);
+    return new JsonPayload<>(new JsonCodec<>(type, format), Optional.of("application/json"));
   }
 }

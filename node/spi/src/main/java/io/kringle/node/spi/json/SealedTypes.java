@@ -2,6 +2,8 @@ package io.kringle.node.spi.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
@@ -50,6 +52,12 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
         : declared;
   }
 
+  static boolean hasTypeId(Class<?> type, ObjectMapper mapper) {
+    SerializationConfig config = mapper.getSerializationConfig();
+    AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
+    return config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, annotated) != null;
+  }
+
   /** Returns the outermost sealed interface of records that a type implements. */
   static Optional<Class<?>> interfaceOf(Class<?> type) {
     return Stream.of(type.getInterfaces())
@@ -72,7 +80,7 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
             .noneMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class));
   }
 
-  private static Stream<Class<?>> leaves(Class<?> type) {
+  static Stream<Class<?>> leaves(Class<?> type) {
     return type.isInterface() && type.isSealed()
         ? Stream.of(type.getPermittedSubclasses()).flatMap(SealedTypes::leaves)
         : Stream.of(type);

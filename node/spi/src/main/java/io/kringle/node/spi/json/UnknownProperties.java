@@ -1,37 +1,30 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
- * Collects the properties of a JSON document that its type does not declare, and copies them into
- * another document. Known properties stay as the type writes them. A property is tied to the object
- * that it was read for, not to a position, because a set may reorder its elements.
+ * Collects the properties of one JSON document that its type does not declare. A property is tied
+ * to the object that it was read for, not to a position.
  */
 final class UnknownProperties extends DeserializationProblemHandler {
-  /** Weak keys compare by identity. The map is never iterated, so its order has no effect. */
-  private final Map<Object, Map<String, JsonNode>> byOwner =
-      Caffeine.newBuilder()
-          .weakKeys()
-          .executor(Runnable::run)
-          .<Object, Map<String, JsonNode>>build()
-          .asMap();
+  private final BiPredicate<Class<?>, String> isWritten;
+  private final IdentityHashMap<Object, Map<String, JsonNode>> byOwner = new IdentityHashMap<>(0);
+
+  /** {@code isWritten} tests whether a class writes a property. */
+  UnknownProperties(BiPredicate<Class<?>, String> isWritten) {
+    this.isWritten = isWritten;
+  }
 
   /** Returns a reader that reports unknown properties to this object. */
   ObjectReader listenTo(ObjectReader reader) {
@@ -46,8 +39,13 @@ final class UnknownProperties extends DeserializationProblemHandler {
       Object owner,
       String name)
       throws IOException {
-    JsonNode value = JsonTrees.read(parser);
-    byOwner.computeIfAbsent(owner, none -> new LinkedHashMap<>()).put(name, value);
+    // A getter without a field computes its property anew for each write.
+    if (isWritten.test(owner.getClass(), name)) {
+      parser.skipChildren();
+    } else {
+      JsonNode value = JsonTrees.read(parser);
+      byOwner.computeIfAbsent(owner, none -> new LinkedHashMap<>()).put(name, value);
+    }
     return true;
   }
 
@@ -56,45 +54,14 @@ final class UnknownProperties extends DeserializationProblemHandler {
     Optional.ofNullable(byOwner.remove(builder)).ifPresent(unknown -> byOwner.put(value, unknown));
   }
 
-  /** Returns a generator that starts each object with its unknown properties. */
-  JsonGenerator addingTo(JsonGenerator plain) {
-    return new JsonGeneratorDelegate(plain, false) {
-      @Override
-      public void writeStartObject(Object owner) throws IOException {
-        super.writeStartObject(owner);
-        for (Map.Entry<String, JsonNode> field :
-            byOwner.getOrDefault(owner, Collections.emptyMap()).entrySet()) {
-          plain.writeObjectField(field.getKey(), field.getValue());
-        }
-      }
-    };
+  boolean isEmpty() {
+    return byOwner.isEmpty();
   }
 
-  /**
-   * Adds the unknown properties to {@code after}; in an array, only to unchanged elements.
-   *
-   * @param whole the original value, serialized with its unknown properties
-   * @param known the original value, serialized without them
-   */
-  static void copy(JsonNode whole, JsonNode known, JsonNode after) {
-    if (known.isObject() && after instanceof ObjectNode into) {
-      for (Map.Entry<String, JsonNode> field : whole.properties()) {
-        if (known.has(field.getKey())) {
-          copy(field.getValue(), known.get(field.getKey()), after.path(field.getKey()));
-        } else {
-          into.putIfAbsent(field.getKey(), field.getValue());
-        }
-      }
-    } else if (known.isArray() && after.isArray()) {
-      Map<JsonNode, Deque<Integer>> indexes = new HashMap<>();
-      for (int i = 0; i < known.size(); i++) {
-        indexes.computeIfAbsent(known.get(i), none -> new ArrayDeque<>()).add(i);
-      }
-      for (JsonNode element : after) {
-        Optional.ofNullable(indexes.get(element))
-            .map(Deque::poll)
-            .ifPresent(i -> copy(whole.path(i), known.get(i), element));
-      }
+  /** Passes the properties to {@link ReadObjects}. */
+  void remember() {
+    if (!isEmpty()) {
+      byOwner.forEach(ReadObjects::add);
     }
   }
 }

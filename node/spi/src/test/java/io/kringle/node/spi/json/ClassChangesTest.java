@@ -63,7 +63,10 @@ final class ClassChangesTest {
   }
 
   private static String merged(String stored, Object value) {
-    return codecOf(value).merge(json(stored), value).toUtf8().replace('"', '\'');
+    return codecOf(value)
+        .merge(codecOf(value).readOriginal(json(stored)), value)
+        .toUtf8()
+        .replace('"', '\'');
   }
 
   @Provide
@@ -85,8 +88,8 @@ final class ClassChangesTest {
       if (!isReadable(codec, stored)) {
         continue;
       }
-      assertThat(codec.read(codec.writeWithUnknown(stored, value))).isEqualTo(value);
-      stored = codec.merge(stored, value);
+      assertThat(codec.read(codec.write(codec.readOriginal(stored), value))).isEqualTo(value);
+      stored = codec.merge(codec.readOriginal(stored), value);
       assertThat(codec.read(stored)).isEqualTo(value);
       assertThat(stored.toUtf8()).contains("\"note\":1.50");
     }
@@ -104,7 +107,7 @@ final class ClassChangesTest {
 
   /** Has no {@code equals}, and a field that differs in every instance. */
   static final class Bean {
-    final UUID instance = UUID.randomUUID();
+    final transient UUID instance = UUID.randomUUID();
 
     @JsonAlias("mail")
     public String email;
@@ -190,7 +193,7 @@ final class ClassChangesTest {
   void anUnknownFieldOfARequestDoesNotBecomeAKnownOneOfTheResponse() {
     JsonCodec<Payment> codec = new JsonCodec<>(Payment.class);
     Bytes request = json("{'@type':'Cash','amount':1,'number':'7','x':1}");
-    Bytes response = codec.writeWithUnknown(request, new Card(1, null));
+    Bytes response = codec.write(codec.readOriginal(request), new Card(1, null));
     assertThat(codec.read(response)).isEqualTo(new Card(1, null));
     assertThat(response.toUtf8()).contains("\"x\":1");
   }

@@ -61,7 +61,9 @@ final class JsonCodecTest {
         json(
             "{'name':'Ada','age':36,'mood':'fine','address':{'street':'A','city':'B','geo':{'lat':51.50}},'former':null}");
     Person read = people.read(stored);
-    Bytes merged = people.merge(stored, read.renamed("Augusta").movedTo(new Address("C", "B")));
+    Bytes merged =
+        people.merge(
+            people.readOriginal(stored), read.renamed("Augusta").movedTo(new Address("C", "B")));
     assertJson(
         merged,
         "{'name':'Augusta','age':36,'mood':'fine','address':{'street':'C','city':'B','geo':{'lat':51.50}},'former':null}");
@@ -72,10 +74,11 @@ final class JsonCodecTest {
     Bytes stored = json("{'name':'Ada','address':{'street':'A','city':'B','geo':1},'mood':'fine'}");
     Person read = people.read(stored);
     assertJson(
-        people.merge(stored, read.movedTo(new Address("A", null))),
+        people.merge(people.readOriginal(stored), read.movedTo(new Address("A", null))),
         "{'name':'Ada','address':{'street':'A','city':null,'geo':1},'mood':'fine'}");
     assertJson(
-        people.merge(stored, read.movedTo(null)), "{'name':'Ada','address':null,'mood':'fine'}");
+        people.merge(people.readOriginal(stored), read.movedTo(null)),
+        "{'name':'Ada','address':null,'mood':'fine'}");
   }
 
   @Test
@@ -85,42 +88,47 @@ final class JsonCodecTest {
             .defaultPropertyInclusion(
                 JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, null))
             .build();
-    JsonCodec<Person> codec = new JsonCodec<>(Person.class, withoutNulls);
+    JsonCodec<Person> codec = new JsonCodec<>(Person.class, new JsonFormat(withoutNulls));
     Bytes stored =
         json("{'name':'Ada','age':36,'address':{'street':'A','city':'B','geo':1},'mood':'fine'}");
     Person read = codec.read(stored);
     Person changed = new Person("Ada", null, new Address("A", null), read.former());
     assertJson(
-        codec.merge(stored, changed),
+        codec.merge(codec.readOriginal(stored), changed),
         "{'name':'Ada','address':{'street':'A','geo':1},'mood':'fine'}");
   }
 
   @Test
   void fieldsThatWereNotStoredAndNotChangedAreNotAdded() throws Exception {
     Bytes stored = json("{'name':'Ada'}");
-    assertJson(people.merge(stored, people.read(stored).renamed("Augusta")), "{'name':'Augusta'}");
+    assertJson(
+        people.merge(people.readOriginal(stored), people.read(stored).renamed("Augusta")),
+        "{'name':'Augusta'}");
   }
 
   @Test
   void mergeReplacesStoredNullWithNewObject() throws Exception {
     Bytes stored = json("{'name':'Ada','address':null}");
     assertJson(
-        people.merge(stored, people.read(stored).movedTo(new Address("A", "B"))),
+        people.merge(
+            people.readOriginal(stored), people.read(stored).movedTo(new Address("A", "B"))),
         "{'name':'Ada','address':{'street':'A','city':'B'}}");
   }
 
   @Test
-  void unchangedListKeepsUnknownFieldsAndChangedListIsReplaced() throws Exception {
+  void elementsKeepTheirUnknownFieldsWhetherOrNotTheListChanges() throws Exception {
     Bytes stored =
         json(
             "{'name':'Ada','former':[{'street':'A','city':'B','geo':1},{'street':'C','city':'D'}]}");
     Person read = people.read(stored);
     assertJson(
-        people.merge(stored, read.renamed("Augusta")),
+        people.merge(people.readOriginal(stored), read.renamed("Augusta")),
         "{'name':'Augusta','former':[{'street':'A','city':'B','geo':1},{'street':'C','city':'D'}]}");
     assertJson(
-        people.merge(stored, new Person("Ada", null, null, read.former().subList(0, 1))),
-        "{'name':'Ada','former':[{'street':'A','city':'B'}]}");
+        people.merge(
+            people.readOriginal(stored),
+            new Person("Ada", null, null, read.former().subList(0, 1))),
+        "{'name':'Ada','former':[{'street':'A','city':'B','geo':1}]}");
   }
 
   @Test
@@ -128,7 +136,8 @@ final class JsonCodecTest {
     Bytes stored =
         json(
             "{'name':'Ada','exact':0.1000,'huge':1E+400,'long':12345678901234567890123,'list':[1.0,1]}");
-    String merged = people.merge(stored, people.read(stored).renamed("Augusta")).toUtf8();
+    String merged =
+        people.merge(people.readOriginal(stored), people.read(stored).renamed("Augusta")).toUtf8();
     assertThat(merged)
         .isEqualTo(
             json("{'name':'Augusta','exact':0.1000,'huge':1E+400,'long':12345678901234567890123,'list':[1.0,1]}")
@@ -144,7 +153,9 @@ final class JsonCodecTest {
     Map<String, String> labels = new LinkedHashMap<>(codec.read(stored).labels());
     labels.remove("a");
     labels.put("c", "3");
-    assertJson(codec.merge(stored, new Labels(labels)), "{'labels':{'b':'2','c':'3'},'more':true}");
+    assertJson(
+        codec.merge(codec.readOriginal(stored), new Labels(labels)),
+        "{'labels':{'b':'2','c':'3'},'more':true}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
@@ -159,15 +170,15 @@ final class JsonCodecTest {
   void anObjectOfATypeThatIsNotKnownHereIsKept() throws Exception {
     ObjectMapper lenient =
         JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE).build();
-    JsonCodec<Drawing> codec = new JsonCodec<>(Drawing.class, lenient);
+    JsonCodec<Drawing> codec = new JsonCodec<>(Drawing.class, new JsonFormat(lenient));
     Bytes stored = json("{'title':'old','shape':{'kind':'hexagon','side':4}}");
     Drawing read = codec.read(stored);
     assertThat(read.shape()).isNull();
     assertJson(
-        codec.merge(stored, new Drawing("new", read.shape())),
+        codec.merge(codec.readOriginal(stored), new Drawing("new", read.shape())),
         "{'title':'new','shape':{'kind':'hexagon','side':4}}");
     assertJson(
-        codec.merge(stored, new Drawing("new", new Circle(2))),
+        codec.merge(codec.readOriginal(stored), new Drawing("new", new Circle(2))),
         "{'title':'new','shape':{'kind':'circle','radius':2}}");
   }
 
@@ -184,7 +195,9 @@ final class JsonCodecTest {
     Counter counter = codec.read(stored);
     counter.count++;
     counter.names.add("b");
-    assertJson(codec.merge(stored, counter), "{'count':2,'names':['a','b'],'more':{'x':1}}");
+    assertJson(
+        codec.merge(codec.readOriginal(stored), counter),
+        "{'count':2,'names':['a','b'],'more':{'x':1}}");
   }
 
   @ParameterizedTest
@@ -194,7 +207,8 @@ final class JsonCodecTest {
     assertThatThrownBy(() -> people.read(json(text)))
         .isInstanceOf(MalformedEntityException.class)
         .hasMessageContaining("of JSON as Person: ");
-    assertThatThrownBy(() -> people.merge(json(text), new Person("Ada", 1, null, null)))
+    assertThatThrownBy(
+            () -> people.merge(people.readOriginal(json(text)), new Person("Ada", 1, null, null)))
         .isInstanceOf(MalformedEntityException.class);
   }
 
@@ -202,7 +216,8 @@ final class JsonCodecTest {
   void overlongUnknownNumberFailsAsMalformed() {
     Bytes stored =
         json("{'name':'Ada','unknown':" + "9".repeat(DefaultMapper.MAX_TOKEN_LENGTH + 1) + "}");
-    assertThatThrownBy(() -> people.merge(stored, new Person("Augusta", 1, null, null)))
+    assertThatThrownBy(
+            () -> people.merge(people.readOriginal(stored), new Person("Augusta", 1, null, null)))
         .isInstanceOf(MalformedEntityException.class);
   }
 

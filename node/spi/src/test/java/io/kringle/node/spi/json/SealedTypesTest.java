@@ -110,7 +110,8 @@ final class SealedTypesTest {
   void unknownFieldsSurviveForwardingAndUpdates() {
     byte[] stored = json("{'@type':'Card','number':'1','new':2}");
     assertThat(PAYMENTS.write(PAYMENTS.read(stored))).isEqualTo(stored);
-    assertThat(PAYMENTS.replace(stored, new Gift())).isEqualTo(json("{'@type':'Gift','new':2}"));
+    assertThat(PAYMENTS.replace(PAYMENTS.readOriginal(stored), new Gift()))
+        .isEqualTo(json("{'@type':'Gift','new':2}"));
   }
 
   @Test

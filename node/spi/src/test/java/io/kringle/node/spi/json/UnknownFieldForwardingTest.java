@@ -31,10 +31,9 @@ class UnknownFieldForwardingTest {
   }
 
   private static <T> String passed(Class<T> type, String json, UnaryOperator<T> change) {
-    JsonOriginals originals = new JsonOriginals();
     JsonCodec<T> codec = new JsonCodec<>(type);
-    T read = originals.read(codec, Bytes.utf8(json.replace('\'', '"')));
-    return originals.write(codec, change.apply(read), read).toUtf8().replace('"', '\'');
+    Original<T> read = codec.readOriginal(Bytes.utf8(json.replace('\'', '"')));
+    return codec.write(read, change.apply(read.value())).toUtf8().replace('"', '\'');
   }
 
   @Test
