@@ -111,6 +111,9 @@ public interface ItemCollections {
   /** Returns a new loader, for an activity that no request starts. */
   ItemLoader newLoader();
 
+  /** Returns the token of the request with which a {@link Handler} is being called. */
+  String caller();
+
   /** Returns the budget that all in-memory state of this node's handlers shares. */
   LeaderMemory memory();
 

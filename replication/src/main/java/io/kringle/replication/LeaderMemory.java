@@ -1,6 +1,7 @@
 package io.kringle.replication;
 
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>Required</em> bytes serve work in progress. At the {@link #limitBytes limit}, new data
  *       is rejected. Small states continue up to 5/4 of the limit, so that a flood in some
  *       collections does not stop the others at once.
+ *   <li>Required bytes are charged to tokens, each of which gets a {@link FairShare}.
  *   <li><em>Cached</em> bytes can be read again. They may fill the rest of the limit, or half of
  *       the limit if that is more, and are dropped least recently used first.
  *   <li>A leader cannot reject what it inherits. Above 3/2 of the limit, it unloads states, which
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderMemory {
   private static final long SMALL_BYTES = 32 * 1024;
+  private static final String REMEDY =
+      "finish or delete queues, schedules, sagas, leases or blobs, raise the heap (-Xmx), or add"
+          + " nodes";
 
   /** Timers change states too, so all are measured again after this time. */
   private static final long MEASURE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -38,7 +43,9 @@ public final class LeaderMemory {
   /** Least recently used first. Invariant: the two totals are the sums over these accounts. */
   private final Set<Account> accounts = new LinkedHashSet<>();
 
-  private long required;
+  /** The required bytes, by token. */
+  private final FairShare required;
+
   private long cached;
 
   /** The account in use, whose state may have changed since it was measured. */
@@ -70,6 +77,7 @@ public final class LeaderMemory {
   public LeaderMemory(World world) {
     this.world = world;
     this.limit = HeapShares.LEADER_MEMORY.of(world.maxHeapBytes());
+    required = FairShare.ofStored(Long.MAX_VALUE, limit);
   }
 
   /** Estimates the heap of a string. */
@@ -128,6 +136,7 @@ public final class LeaderMemory {
     private final Holder holder;
     private long requiredBytes;
     private long cachedBytes;
+    private String owner = FairShare.ANONYMOUS;
 
     private Account(Holder holder) {
       this.holder = holder;
@@ -146,12 +155,21 @@ public final class LeaderMemory {
       }
     }
 
-    /** Returns why the state must not take new data now; empty if it may. */
-    public Optional<Failure> refusal() {
+    /** Charges all required bytes of the state to a token from now on. */
+    public void chargeTo(String token) {
+      if (!token.equals(owner)) {
+        required.add(owner, 0, -requiredBytes);
+        required.add(token, 0, requiredBytes);
+        owner = token;
+      }
+    }
+
+    /** Returns why the state must not take new data of a token now; empty if it may. */
+    public Optional<Failure> refusal(String token) {
       touch();
       boolean isSmall = requiredBytes > 0 && requiredBytes <= SMALL_BYTES;
-      return required < (isSmall ? limit + limit / 4 : limit)
-          ? Optional.empty()
+      return required.countedBytes() < (isSmall ? limit + limit / 4 : limit)
+          ? shareRefusal(token)
           : Optional.of(
               Failure.of(
                   Failure.Kind.OVERLOADED, "new data is rejected, because the leader " + usage()));
@@ -177,11 +195,32 @@ public final class LeaderMemory {
     }
 
     private void set(long nowRequired, long nowCached) {
-      required += nowRequired - requiredBytes;
+      if (nowRequired != requiredBytes) {
+        required.add(owner, 0, nowRequired - requiredBytes);
+      }
       cached += nowCached - cachedBytes;
       requiredBytes = nowRequired;
       cachedBytes = nowCached;
     }
+  }
+
+  /** Moves required bytes that no token was charged for to a token; if negative, back. */
+  public void transfer(String token, long bytes) {
+    required.add(FairShare.ANONYMOUS, 0, -bytes);
+    required.add(token, 0, bytes);
+  }
+
+  /** Returns a rejection if a token has had its share. It names no other token. */
+  public Optional<Failure> shareRefusal(String token) {
+    long held = required.bytes(token);
+    if (held <= SMALL_BYTES || required.admits(token)) {
+      return Optional.empty();
+    }
+    String reason =
+        "new data is rejected, because the token %s has had its share, %d %% of the leader memory"
+            + " of a node: %s";
+    return Optional.of(
+        Failure.of(Failure.Kind.OVERLOADED, reason.formatted(token, 100 * held / limit, REMEDY)));
   }
 
   private void refresh() {
@@ -190,7 +229,7 @@ public final class LeaderMemory {
     } else if (current != null) {
       current.measure();
     }
-    if (!isTrimScheduled && (cached > cacheLimit() || required > unloadLimit())) {
+    if (!isTrimScheduled && (cached > cacheLimit() || required.bytes() > unloadLimit())) {
       isTrimScheduled = true;
       world.after(Duration.ZERO, this::trim);
     }
@@ -202,7 +241,7 @@ public final class LeaderMemory {
   }
 
   private long cacheLimit() {
-    return Math.max(limit / 2, limit - required);
+    return Math.max(limit / 2, limit - required.bytes());
   }
 
   private long unloadLimit() {
@@ -212,7 +251,7 @@ public final class LeaderMemory {
   private void trim() {
     isTrimScheduled = false;
     measureAll();
-    if (required > unloadLimit()) {
+    if (required.bytes() > unloadLimit()) {
       unloadOldest();
     }
     if (cached > cacheLimit()) {
@@ -243,7 +282,7 @@ public final class LeaderMemory {
     long remaining = candidates.stream().mapToLong(each -> each.requiredBytes).sum();
     for (Account account : candidates) {
       remaining -= account.requiredBytes;
-      if (required <= unloadLimit() - limit / 8 || remaining < limit / 4) {
+      if (required.bytes() <= unloadLimit() - limit / 8 || remaining < limit / 4) {
         return;
       }
       account.holder.unload();
@@ -268,7 +307,7 @@ public final class LeaderMemory {
   /** Returns the bytes that work in progress needs. */
   public long requiredBytes() {
     measureAll();
-    return required;
+    return required.bytes();
   }
 
   /** Returns the bytes that can be dropped and read again. */
@@ -277,19 +316,26 @@ public final class LeaderMemory {
     return cached;
   }
 
-  /** Returns a warning for the operator from 80 % of the limit on. */
+  /** Returns a warning for the operator from 80 % of the limit or of a token's share on. */
   public Optional<String> warning() {
-    if (requiredBytes() < limit - limit / 5 && unloaded == 0) {
+    boolean isNearLimit = requiredBytes() >= limit - limit / 5;
+    Optional<FairShare.Largest> largest = required.largest();
+    if (!isNearLimit && unloaded == 0 && largest.filter(FairShare.Largest::isNearShare).isEmpty()) {
       return Optional.empty();
     }
     String turns =
         unloaded == 0 ? "" : unloaded + " collections do not fit in memory, and are served late: ";
-    return Optional.of(turns + "this node " + usage());
+    String holder =
+        largest
+            .map(
+                most ->
+                    "; the token %s holds the most, %d %%".formatted(most.user(), most.percent()))
+            .orElse("");
+    return Optional.of(turns + "this node " + usage() + holder);
   }
 
   private String usage() {
-    return ("uses %d %% of its %d MiB of leader memory (a tenth of its heap): finish or delete"
-            + " queues, schedules, sagas, leases or blobs, raise the heap (-Xmx), or add nodes")
-        .formatted(100 * required / limit, limit >> 20);
+    return "uses %d %% of its %d MiB of leader memory (a tenth of its heap): %s"
+        .formatted(100 * required.bytes() / limit, limit >> 20, REMEDY);
   }
 }

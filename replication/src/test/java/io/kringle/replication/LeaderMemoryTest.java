@@ -3,6 +3,7 @@ package io.kringle.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.replication.internal.ManualWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,24 +66,49 @@ final class LeaderMemoryTest {
   @Test
   void newDataIsRejectedFromTheLimitOn() {
     State state = state(99, 0);
-    assertThat(state.account.refusal()).isEmpty();
+    assertThat(state.account.refusal(FairShare.ANONYMOUS)).isEmpty();
 
     state.required = memory.limitBytes();
-    assertThat(state.account.refusal().map(Failure::kind)).contains(Failure.Kind.OVERLOADED);
+    assertThat(state.account.refusal(FairShare.ANONYMOUS).map(Failure::kind))
+        .contains(Failure.Kind.OVERLOADED);
   }
 
   @Test
   void smallStatesGrowUpToAQuarterBeyondTheLimitButNewOnesDoNot() {
     State flood = state(120, 0);
     State small = state(0, 0);
-    assertThat(small.account.refusal()).isPresent();
+    assertThat(small.account.refusal(FairShare.ANONYMOUS)).isPresent();
     small.required = 1_000;
-    assertThat(small.account.refusal()).isEmpty();
+    assertThat(small.account.refusal(FairShare.ANONYMOUS)).isEmpty();
 
     flood.required = percent(126);
     world.run(Duration.ofSeconds(1));
 
-    assertThat(small.account.refusal()).isPresent();
+    assertThat(small.account.refusal(FairShare.ANONYMOUS)).isPresent();
+  }
+
+  @Test
+  void aTokenIsRejectedAtItsShareAndNamedInTheWarning() {
+    State flood = state(59, 0);
+    flood.account.chargeTo("flood");
+    assertThat(memory.warning()).isEmpty();
+    assertThat(flood.account.refusal("flood")).isEmpty();
+
+    flood.required = percent(76);
+
+    assertThat(flood.account.refusal("flood")).isPresent();
+    assertThat(state(0, 0).account.refusal("other")).isEmpty();
+    assertThat(memory.warning().orElseThrow()).endsWith("the token flood holds the most, 76 %");
+  }
+
+  @Test
+  void othersKeepAQuarterOfTheLimitWhenALeaderInheritsMoreOfOneToken() {
+    state(140, 0).account.chargeTo("flood");
+    State other = state(5, 0);
+    assertThat(other.account.refusal("other")).isEmpty();
+
+    other.required = percent(26);
+    assertThat(other.account.refusal("other")).isPresent();
   }
 
   @Test

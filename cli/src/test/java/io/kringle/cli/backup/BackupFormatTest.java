@@ -213,7 +213,9 @@ final class BackupFormatTest {
   void aFileWithBlobsMustHaveTheContentOfEachBlobThatItLists() throws IOException {
     byte[] content = BLOB.getBytes(UTF_8);
     BlobId id = Manifest.of(content.length, Manifest.newDigest().digest(content)).id();
-    var entry = new CatalogItem.Entry(id, 7, 2, 0, List.of("model"), List.of(), UnknownFields.NONE);
+    var entry =
+        new CatalogItem.Entry(
+            id, 7, 2, 0, List.of("model"), List.of(), List.of(), UnknownFields.NONE);
     Row listed = new Row(ITEM.key(), new Stored.CollectionItem(4, Bytes.of(CODEC.encode(entry))));
     byte[] plain = file(Id.ZERO, CLOCK, listed);
     var promise = new BackupFormat.Frame(BackupFormat.WITH_BLOBS, new byte[0]);

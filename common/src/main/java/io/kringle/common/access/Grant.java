@@ -1,5 +1,7 @@
 package io.kringle.common.access;
 
+import io.kringle.common.FairShare;
+import io.kringle.common.Ranges;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -43,6 +45,7 @@ public record Grant(
   private static final String INTERNAL = ".kringle/";
   private static final String DEAD_LETTER_PREFIX = "dead-letters/";
   private static final int ABBREVIATED_LENGTH = 40;
+  private static final int MAX_LABEL_LENGTH = 128;
 
   /** Copies the collections. */
   public Grant {
@@ -51,6 +54,19 @@ public record Grant(
     roles = Collections.unmodifiableSet(copy);
     keys = List.copyOf(keys);
     topics = List.copyOf(topics);
+  }
+
+  /**
+   * Returns the text by which shared limits, messages and health name the token; {@link
+   * FairShare#ANONYMOUS} on a node that requires no tokens.
+   */
+  public String label() {
+    return id.equals(OPEN.id) ? FairShare.ANONYMOUS : abbreviate(name) + " (" + id + ")";
+  }
+
+  /** Rejects a received or stored {@link #label} that is too long. */
+  public static void checkLabel(String label) {
+    Ranges.atMost("the length of a token's label", MAX_LABEL_LENGTH, label.length());
   }
 
   public boolean has(Role role) {

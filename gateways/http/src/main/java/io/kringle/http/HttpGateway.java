@@ -6,6 +6,7 @@ import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteContext;
+import io.kringle.http.route.Scope;
 import io.kringle.http.route.Turns;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
@@ -93,8 +94,17 @@ final class HttpGateway implements RequestHandler {
               ? listings
                   .computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES))
                   .run(admitted.caller(), 1, thread, () -> route.handler().apply(admitted))
-              : route.handler().apply(admitted);
+              : call(route, admitted);
         });
+  }
+
+  private static CompletionStage<Response> call(Route route, Request request) {
+    if (route.method().equals(HttpMethod.GET) || route.permission().scope() != Scope.NAME) {
+      return route.handler().apply(request);
+    }
+    String resource =
+        route.path().segments().get(1) + "/" + route.path().variable(0, request.path());
+    return request.charging(resource, () -> route.handler().apply(request));
   }
 
   private static boolean isListing(Route route) {

@@ -15,6 +15,7 @@ import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.metrics.Meters;
@@ -110,7 +111,7 @@ public final class LiveNode implements Kringle {
             memberOnly);
     List<FeatureRuntime> features = new ArrayList<>();
     Features.all().forEach(feature -> features.add(feature.runtime(context)));
-    features.add(new LiveTokens(context));
+    features.add(new LiveTokens(context, new GatewayCallers()));
     features.add(new NodeMover(this, config, context, platform));
     services = new NodeServices(platform, features);
     leaving = new LeaveOperation(calls, platform, services, this::endLeft);

@@ -5,7 +5,9 @@ import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.clients.RecentCredentials;
@@ -36,6 +38,7 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.ServiceHost;
@@ -93,6 +96,7 @@ public final class NodeStack implements ProtocolStack {
   private final ClientGate gate;
   private final RecentCredentials credentials = new RecentCredentials();
   private final UnreachableMembers unreachable;
+  private GatewayCallers callers = new GatewayCallers();
 
   /**
    * Creates the layers of a node that has not joined a ring.
@@ -144,6 +148,7 @@ public final class NodeStack implements ProtocolStack {
     if (config.defence().trust() == Trust.NO_NODE) {
       replication.distrustRelays();
     }
+    replication.identifyCallers(credentials::labelOf, this::tokenOf);
     services =
         new ServiceHost(
             world, codec, ring, between.apply(replication.collections()), identities(self, config));
@@ -174,6 +179,17 @@ public final class NodeStack implements ProtocolStack {
     return new ClientIdentities(
         Optional.of(new ClientProfile(name, Release.VERSION)).filter(profile -> self.isClient()),
         credentials::of);
+  }
+
+  private String tokenOf(Message request) {
+    return request instanceof ChargedRequest charged
+        ? callers.tokenOf(charged.target())
+        : FairShare.ANONYMOUS;
+  }
+
+  @Override
+  public void chargeTo(GatewayCallers gateway) {
+    callers = gateway;
   }
 
   private List<Peer> knownMembers() {

@@ -59,6 +59,7 @@ public final class ReplicationContext {
   public final ItemReader itemReader;
 
   public final ReplicationCounters counters = new ReplicationCounters();
+  public final Callers callers = new Callers();
   public final RemovedReplicas removedReplicas;
   public final MemberLiveness liveness;
   public final MemberDisks memberDisks;

@@ -2,6 +2,8 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
@@ -17,9 +19,20 @@ public sealed interface CollectionMessage extends ClientMessage {
    *
    * @param held whether it is a long poll
    * @param id the session and sequence number of a command that is deduplicated
+   * @param token the {@linkplain Grant#label label} of the token for which a member sends it
    */
-  record CollectionRequest(Id collection, Bytes request, boolean held, Optional<CommandId> id)
+  record CollectionRequest(
+      Id collection, Bytes request, boolean held, Optional<CommandId> id, String token)
       implements CollectionMessage, Mutation, SentOnce {
+    public CollectionRequest {
+      Grant.checkLabel(token);
+    }
+
+    /** Creates a request in the sender's own name. */
+    public CollectionRequest(Id collection, Bytes request, boolean held, Optional<CommandId> id) {
+      this(collection, request, held, id, FairShare.ANONYMOUS);
+    }
+
     @Override
     public CollectionRequest bornAt(long applied) {
       return this;

@@ -55,6 +55,7 @@ import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -64,6 +65,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Replicates a node's data, with one Raft group per arc. The groups follow changes of the ring in
@@ -324,6 +326,18 @@ public final class Replication {
 
   public Ledgers ledgers() {
     return ledgers;
+  }
+
+  /**
+   * Sets the sources of the tokens to which requests to collections are charged.
+   *
+   * @param ofClient returns the verified token of a sender, if that is a client
+   * @param ofRequest returns the token for which this node sends a request
+   */
+  public void identifyCallers(
+      Function<Id, Optional<String>> ofClient, Function<Message, String> ofRequest) {
+    node.callers.ofClient = ofClient;
+    node.callers.ofRequest = ofRequest;
   }
 
   public ItemCollections collections() {

@@ -176,6 +176,10 @@ public final class CollectionView {
       return bytes <= ENOUGH_BYTES;
     }
 
+    boolean needsMemory() {
+      return needsMemory;
+    }
+
     /** Whether the batch has no changes. */
     public boolean isEmpty() {
       return items.isEmpty();

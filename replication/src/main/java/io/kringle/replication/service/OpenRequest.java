@@ -25,6 +25,7 @@ public final class OpenRequest<R extends Message> {
 
   private final OpenRequests all;
   private final Consumer<Message> answer;
+  private final String token;
   private Optional<Object> key = Optional.empty();
   private Optional<Timer> timer = Optional.empty();
   private Runnable onWake = () -> {};
@@ -32,6 +33,7 @@ public final class OpenRequest<R extends Message> {
   OpenRequest(OpenRequests all, Consumer<Message> answer) {
     this.all = all;
     this.answer = answer;
+    token = all.tokens.caller();
   }
 
   /** Responds once all changes so far are committed. */
@@ -97,7 +99,7 @@ public final class OpenRequest<R extends Message> {
 
   void wake() {
     if (isOpen()) {
-      onWake.run();
+      all.tokens.runAs(token, onWake);
     }
   }
 

@@ -17,12 +17,14 @@ final class OpenRequests {
 
   final Scheduler timers;
   final CollectionView items;
+  final TokenCharges tokens;
   final Set<OpenRequest<?>> open = new LinkedHashSet<>();
 
   /** Invariant: no set is empty, and all requests in them are open. */
   private final Map<Object, Set<OpenRequest<?>>> held = new HashMap<>();
 
-  OpenRequests(Scheduler timers, CollectionView items) {
+  OpenRequests(Scheduler timers, CollectionView items, TokenCharges tokens) {
+    this.tokens = tokens;
     this.timers = timers;
     this.items = items;
   }

@@ -2,6 +2,7 @@ package io.kringle.replication.service;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.replication.CommandId;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>Invariants: a receipt is part of the change that holds the effects of its command. It stays
  * for {@link #RETENTION}, unless a later command of its session replaces it; at the limits, new
- * commands are rejected.
+ * commands are rejected. Each token gets a {@link FairShare} of the limits.
  */
 final class Receipts {
   /** The time after which no copy of a command can still be in transit. */
@@ -49,22 +50,30 @@ final class Receipts {
   private final Codec codec;
   private final CollectionView items;
   private final LongSupplier clock;
+  private final TokenCharges tokens;
+
+  /** Empty unless the collection belongs to one name. */
+  Optional<CollectionOwner> owner = Optional.empty();
 
   /** A cache of the receipts without their responses, by key, oldest first. */
   private Map<String, Summary> index = new LinkedHashMap<>();
 
   private boolean isLoaded;
-  private long bytes;
+  private FairShare shares = FairShare.ofStored(MAX_COUNT, MAX_BYTES);
 
-  private record Summary(long sequence, long time, int bytes) {
+  private record Summary(long sequence, long time, int bytes, String token) {
     static Summary of(Receipt receipt, long now) {
       // A merge of arcs may set the clock back.
       return new Summary(
-          receipt.sequence(), Math.min(now, receipt.time()), receipt.response().size());
+          receipt.sequence(),
+          Math.min(now, receipt.time()),
+          receipt.response().size(),
+          receipt.token());
     }
   }
 
-  Receipts(Codec codec, CollectionView items, LongSupplier clock) {
+  Receipts(Codec codec, CollectionView items, LongSupplier clock, TokenCharges tokens) {
+    this.tokens = tokens;
     this.codec = codec;
     this.items = items;
     this.clock = clock;
@@ -107,8 +116,8 @@ final class Receipts {
   private boolean isFull(String key) {
     Summary replaced = index.get(key);
     return replaced == null
-        ? index.size() >= MAX_COUNT || bytes >= MAX_BYTES
-        : bytes - replaced.bytes() >= MAX_BYTES;
+        ? !shares.admits(tokens.caller())
+        : shares.bytes() - replaced.bytes() >= MAX_BYTES;
   }
 
   private final class Execution {
@@ -145,13 +154,18 @@ final class Receipts {
     }
 
     private Optional<Failure> store(CollectionView.WriteBatch batch, Message answer) {
-      Receipt receipt = new Receipt(sequence, clock.getAsLong(), Bytes.of(codec.encode(answer)));
+      String token = tokens.caller();
+      Receipt receipt =
+          new Receipt(sequence, clock.getAsLong(), Bytes.of(codec.encode(answer)), token);
+      Optional<CollectionOwner> claimed = owner.filter(any -> batch.needsMemory());
+      claimed.ifPresent(each -> each.stage(batch, token));
       List<String> expired = expired();
       expired.forEach(batch::remove);
       batch.put(key, receipt);
       Optional<Failure> rejection = items.propose(batch);
       if (rejection.isEmpty()) {
         stored = Optional.of(answer);
+        claimed.ifPresent(each -> each.accepted(token));
         expired.forEach(Receipts.this::forget);
         remember(key, Summary.of(receipt, receipt.time()));
       }
@@ -193,6 +207,7 @@ final class Receipts {
       long now = clock.getAsLong();
       items
           .all(Receipt.class, Receipt.KEY_PREFIX)
+          .filter(found -> !found.key().equals(CollectionOwner.KEY))
           .map(found -> Map.entry(found.key(), Summary.of(found.item(), now)))
           .sorted(Comparator.comparingLong(each -> each.getValue().time()))
           .forEach(each -> remember(each.getKey(), each.getValue()));
@@ -203,12 +218,14 @@ final class Receipts {
   private void remember(String key, Summary summary) {
     forget(key);
     index.put(key, summary);
-    bytes += summary.bytes();
+    shares.add(summary.token(), 1, summary.bytes());
   }
 
   private void forget(String key) {
     Summary removed = index.remove(key);
-    bytes -= removed == null ? 0 : removed.bytes();
+    if (removed != null) {
+      shares.add(removed.token(), -1, -removed.bytes());
+    }
   }
 
   long cachedBytes() {
@@ -217,7 +234,7 @@ final class Receipts {
 
   void dropCache() {
     index = new LinkedHashMap<>();
-    bytes = 0;
+    shares = FairShare.ofStored(MAX_COUNT, MAX_BYTES);
     isLoaded = false;
   }
 }

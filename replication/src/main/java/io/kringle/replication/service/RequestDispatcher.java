@@ -70,8 +70,9 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     ServiceBuilder.Handler<S> handler =
         Objects.requireNonNull(definition.routes.get(request.getClass())).handler();
     boolean isServed =
-        states.with(
+        states.serve(
             collection,
+            host.collections.caller(),
             (state, context) -> {
               handler.serve(state, context, id, request, answer);
               state.afterRequest(request);
@@ -144,6 +145,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
           (state, context) -> {
             context.receipts.sweep();
             state.sweep();
+            context.receipts.owner.filter(any -> state.isIdle()).ifPresent(CollectionOwner::remove);
           });
     }
   }
@@ -162,7 +164,7 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   @Override
   public Optional<Bytes> restoredValue(ItemCollections.Item item) {
     if (item.key().startsWith(Receipt.KEY_PREFIX)) {
-      return Optional.empty();
+      return Optional.of(item.value()).filter(any -> item.key().equals(CollectionOwner.KEY));
     }
     Message original =
         new EncodedItem(item.key(), item.value(), host.codec())

@@ -22,6 +22,7 @@ public final class ServiceContext implements Scheduler {
   private final LeaderTerm term;
   private final Consumer<ServiceContext> evict;
   private final CollectionView items;
+  private final TokenCharges tokens;
   final Receipts receipts;
   final OpenRequests requests;
   private boolean hasEnded;
@@ -39,8 +40,9 @@ public final class ServiceContext implements Scheduler {
     this.term = term;
     this.evict = evict;
     items = new CollectionView(host.codec(), host.collections, id, this::guardCommit);
-    receipts = new Receipts(host.codec(), items, () -> host.collections.time(id));
-    requests = new OpenRequests(this, items);
+    tokens = new TokenCharges(host.memory());
+    receipts = new Receipts(host.codec(), items, () -> host.collections.time(id), tokens);
+    requests = new OpenRequests(this, items, tokens);
   }
 
   /** Returns the id of the collection. */
@@ -70,6 +72,11 @@ public final class ServiceContext implements Scheduler {
   /** Returns the items, including the uncommitted changes. */
   public CollectionView items() {
     return items;
+  }
+
+  /** Returns the token of the current request, and the state's charges to tokens. */
+  public TokenCharges tokens() {
+    return tokens;
   }
 
   /** Returns the committed items in their encoded form. */
@@ -157,6 +164,7 @@ public final class ServiceContext implements Scheduler {
   void end(boolean isFailure) {
     hasEnded = true;
     hasFailed = isFailure;
+    tokens.end();
     requests.end();
   }
 }

@@ -50,12 +50,18 @@ final class StateCache<S extends ServiceState> {
   private final Alarm nextTurn;
   private final ItemLoader loader;
 
+  /** Whether each collection belongs to one name, and commands add data to it. */
+  private final boolean storesOwners;
+
   StateCache(ServiceHost host, ServiceBuilder<S> definition, ServiceClient client) {
     this.host = host;
     this.definition = definition;
     this.client = client;
     nextTurn = new Alarm(host.world(), () -> turn(host.memory().limitBytes() / TURN_DIVISOR));
     loader = host.newLoader();
+    storesOwners =
+        definition.fixed.isEmpty()
+            && definition.routes.values().stream().anyMatch(route -> route.mode() == Mode.COMMAND);
   }
 
   /** Runs an action as {@link ReplicatedService#with} specifies. */
@@ -64,6 +70,19 @@ final class StateCache<S extends ServiceState> {
         .term(collection)
         .flatMap(term -> attempt(collection, () -> run(collection, term, action)))
         .orElse(false);
+  }
+
+  /** Serves a request. A token that makes an idle state busy is charged for it. */
+  boolean serve(Id collection, String token, BiConsumer<S, ServiceContext> handler) {
+    return with(
+        collection,
+        (state, context) -> {
+          Loaded loaded = all.get(collection);
+          if (loaded != null && definition.fixed.isEmpty() && loaded.isIdle()) {
+            loaded.account.chargeTo(token);
+          }
+          context.tokens().runAs(token, () -> handler.accept(state, context));
+        });
   }
 
   private boolean run(Id collection, LeaderTerm term, BiConsumer<S, ServiceContext> action) {
@@ -115,7 +134,9 @@ final class StateCache<S extends ServiceState> {
   /** Makes the dry run of {@link #load}. */
   void prefetchState(Id collection) {
     if (!all.containsKey(collection)) {
-      preview(collection).ifPresent(definition.loaderReads);
+      Optional<ServiceContext> context = preview(collection);
+      context.ifPresent(definition.loaderReads);
+      context.filter(any -> storesOwners).ifPresent(each -> CollectionOwner.read(each.items()));
     }
   }
 
@@ -155,7 +176,11 @@ final class StateCache<S extends ServiceState> {
     if (definition.admitsAll) {
       context.items().admitAll();
     } else {
-      context.items().admitBy(loaded.account::refusal);
+      context.items().admitBy(() -> loaded.account.refusal(context.tokens().caller()));
+    }
+    if (storesOwners) {
+      context.receipts.owner =
+          Optional.of(new CollectionOwner(context.items(), loaded.account::chargeTo));
     }
     if (unloaded.remove(collection)) {
       host.memory().addUnloaded(-1);

@@ -115,6 +115,11 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
+  public String caller() {
+    return collections.caller();
+  }
+
+  @Override
   public LeaderMemory memory() {
     return collections.memory();
   }

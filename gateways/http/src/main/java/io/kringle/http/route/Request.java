@@ -4,6 +4,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.Kringle;
 import io.kringle.common.HeapShares;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
@@ -99,6 +100,19 @@ public record Request(
    */
   public <T> CompletionStage<T> after(CompletionStage<T> stage) {
     return stage.whenCompleteAsync((done, failure) -> {}, thread);
+  }
+
+  /**
+   * Runs an operation whose use of the ring's shared limits is charged to the caller's token. The
+   * gateway does this itself for each route that changes a resource with the scope {@code NAME}.
+   *
+   * @param resource as in the path of its routes, such as {@code queues/mail}
+   */
+  public <T> CompletionStage<T> charging(String resource, Supplier<CompletionStage<T>> operation) {
+    return context
+        .frontend()
+        .shared(GatewayCallers.class, GatewayCallers::new)
+        .run(caller, resource, operation);
   }
 
   /** Calls a handler that reads one stored value, once there is memory for the largest value. */

@@ -24,6 +24,11 @@ public final class RecentCredentials {
     }
   }
 
+  /** Returns the {@linkplain Grant#label label} of a sender's token; empty for a member. */
+  public Optional<String> labelOf(Id sender) {
+    return grants.find(sender).map(Grant::label);
+  }
+
   /** Returns the token of a client that has just sent a message; empty if it needs none. */
   public Optional<RingClient.Credential> of(Id client) {
     return grants

@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import io.kringle.Kringle;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.node.config.Artifacts;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
@@ -32,6 +33,7 @@ final class Frontends {
     FrontendContext context =
         new FrontendContext(
             node, config.data(), config.http().map(at -> httpSettings(config, at)), settings);
+    context.shared(GatewayCallers.class, () -> node.feature(GatewayCallers.class));
     Map<String, Frontend.Server> servers = new HashMap<>();
     try {
       for (Frontend frontend : ServiceLoader.load(Frontend.class, Kringle.class.getClassLoader())) {

@@ -3,17 +3,25 @@ package io.kringle.node.tokens;
 import io.kringle.auth.Claim;
 import io.kringle.auth.InitialTokens;
 import io.kringle.auth.TokenService;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link TokenService} for the front ends of a running node. */
-public record LiveTokens(NodeContext context) implements TokenService, FeatureRuntime {
+public record LiveTokens(NodeContext context, GatewayCallers callers)
+    implements TokenService, FeatureRuntime {
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(TokenService.class, this);
+    return Map.of(TokenService.class, this, GatewayCallers.class, callers);
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    stack.chargeTo(callers);
   }
 
   @Override

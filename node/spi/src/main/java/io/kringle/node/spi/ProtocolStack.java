@@ -5,6 +5,7 @@ import io.kringle.MemberList;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Role;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
@@ -73,6 +74,9 @@ public interface ProtocolStack extends Inbound {
    */
   void listResources(
       Role role, List<String> prefixes, Duration timeout, Consumer<Result<MemberList>> done);
+
+  /** Charges the requests that this node sends for its gateway to the tokens of their callers. */
+  void chargeTo(GatewayCallers callers);
 
   Layers layers();
 

@@ -74,10 +74,11 @@ public final class CollectionService {
       done.accept(rejection.get());
       return;
     }
+    String token = replica.node.callers.ofClient.apply(sender).orElse(ask.token());
     slots
-        .admit(sender, collection, ask.request().size(), done)
+        .admit(sender, token, collection, ask.request().size(), done)
         .ifPresentOrElse(
-            open -> pass(handler.get(), ask, request.get(), open),
+            open -> pass(handler.get(), ask, token, request.get(), open),
             () -> done.accept(new ClientMessage.Busy()));
   }
 
@@ -159,6 +160,7 @@ public final class CollectionService {
   private void pass(
       ItemCollections.Handler handler,
       CollectionMessage.CollectionRequest ask,
+      String token,
       Message request,
       RequestSlots.Request open) {
     Id collection = ask.collection();
@@ -169,6 +171,7 @@ public final class CollectionService {
         ask.id().isPresent()
             ? () -> handler.onCommand(collection, ask.id().get(), request, answer)
             : () -> handler.onRequest(collection, request, answer);
+    replica.node.callers.current = token;
     guard(collection, call);
   }
 

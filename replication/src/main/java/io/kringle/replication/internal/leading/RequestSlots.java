@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.FairShare;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
@@ -18,7 +19,8 @@ import java.util.function.Predicate;
  * request takes one slot, and one more for each KiB.
  *
  * <p>Invariants: at most {@value #CAPACITY} slots are taken. A sender gets a slot only while it has
- * fewer than remain free, so it always leaves room for others. Each request is answered once.
+ * fewer than remain free, so it always leaves room for others. So does a token, however many
+ * clients use it. Each request is answered once.
  */
 final class RequestSlots {
   static final int CAPACITY = 65_536;
@@ -34,7 +36,7 @@ final class RequestSlots {
   private final Set<Request> open = new LinkedHashSet<>();
 
   private final Map<Id, Integer> bySender = new HashMap<>();
-  private int taken;
+  private final FairShare byToken = FairShare.ofStored(CAPACITY, Long.MAX_VALUE);
 
   RequestSlots(World world) {
     this.world = world;
@@ -43,13 +45,16 @@ final class RequestSlots {
   /** An admitted request. */
   final class Request {
     private final Id sender;
+    private final String token;
     private final Id collection;
     private final int slots;
     private final long since = world.now();
     private final Consumer<ClientMessage.Reply> done;
 
-    private Request(Id sender, Id collection, int slots, Consumer<ClientMessage.Reply> done) {
+    private Request(
+        Id sender, String token, Id collection, int slots, Consumer<ClientMessage.Reply> done) {
       this.sender = sender;
+      this.token = token;
       this.collection = collection;
       this.slots = slots;
       this.done = done;
@@ -58,7 +63,7 @@ final class RequestSlots {
     /** Frees the slots and replies, unless the request has been answered or has expired. */
     void answer(ClientMessage.Reply reply) {
       if (open.remove(this)) {
-        taken -= slots;
+        byToken.add(token, -slots, 0);
         bySender.computeIfPresent(sender, (id, held) -> held == slots ? null : held - slots);
         done.accept(reply);
       }
@@ -66,16 +71,18 @@ final class RequestSlots {
   }
 
   /** Admits a request; returns empty if its sender must retry later. */
-  Optional<Request> admit(Id sender, Id collection, int bytes, Consumer<ClientMessage.Reply> done) {
+  Optional<Request> admit(
+      Id sender, String token, Id collection, int bytes, Consumer<ClientMessage.Reply> done) {
     expire();
     int slots = 1 + bytes / SLOT_BYTES;
-    if (bySender.getOrDefault(sender, 0) + slots > CAPACITY - taken) {
+    if (bySender.getOrDefault(sender, 0) + slots > CAPACITY - byToken.requests()
+        || !byToken.admits(token)) {
       return Optional.empty();
     }
-    Request request = new Request(sender, collection, slots, done);
+    Request request = new Request(sender, token, collection, slots, done);
     open.add(request);
     bySender.merge(sender, slots, Integer::sum);
-    taken += slots;
+    byToken.add(token, slots, 0);
     return Optional.of(request);
   }
 

@@ -88,7 +88,8 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
     }
     client.execute(
         collection,
-        new CollectionMessage.CollectionRequest(collection, encoded, isHeld, id),
+        new CollectionMessage.CollectionRequest(
+            collection, encoded, isHeld, id, node.callers.ofRequest.apply(request)),
         timeout,
         result ->
             callbacks.add(
@@ -212,6 +213,11 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   @Override
   public List<Placement> placements() {
     return server.placements();
+  }
+
+  @Override
+  public String caller() {
+    return node.callers.current;
   }
 
   @Override

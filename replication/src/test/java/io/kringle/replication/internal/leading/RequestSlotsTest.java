@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.FairShare;
 import io.kringle.replication.internal.ManualWorld;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
@@ -18,10 +19,21 @@ final class RequestSlotsTest {
   private int fill(String sender, int bytes) {
     Id id = Id.ofKey(sender);
     int admitted = 0;
-    while (slots.admit(id, Id.ZERO, bytes, replies::add).isPresent()) {
+    while (slots.admit(id, FairShare.ANONYMOUS, Id.ZERO, bytes, replies::add).isPresent()) {
       admitted++;
     }
     return admitted;
+  }
+
+  @Test
+  void aTokenWithManyClientsLeavesSlotsToOthers() {
+    int taken = 0;
+    while (slots.admit(Id.ofKey("client " + taken), "a", Id.ZERO, 0, replies::add).isPresent()) {
+      taken++;
+    }
+
+    assertThat(taken).isEqualTo(RequestSlots.CAPACITY / 4 * 3);
+    assertThat(slots.admit(Id.ZERO, "b", Id.ZERO, 0, replies::add)).isPresent();
   }
 
   @Test
@@ -37,7 +49,8 @@ final class RequestSlotsTest {
 
   @Test
   void slotsExpireAndEachRequestIsAnsweredOnce() {
-    RequestSlots.Request late = slots.admit(Id.ZERO, Id.ZERO, 0, replies::add).orElseThrow();
+    RequestSlots.Request late =
+        slots.admit(Id.ZERO, FairShare.ANONYMOUS, Id.ZERO, 0, replies::add).orElseThrow();
     int admitted = fill("first", 10);
     world.run(RequestSlots.LIFETIME);
 

@@ -63,7 +63,10 @@ final class BlobHandlers {
     String id = request.query().text("id").orElseThrow(() -> badRequest("id is required"));
     return new BlobAccess(request, WRITE)
         .find(id)
-        .thenCompose(blob -> move(request, name, Optional.of(blob.id())));
+        .thenCompose(
+            blob ->
+                request.charging(
+                    "blobs/" + name, () -> move(request, name, Optional.of(blob.id()))));
   }
 
   static CompletionStage<Response> deleteName(Request request, String name) {

@@ -81,7 +81,10 @@ final class BlobTransfers {
     }
     Runnable release = admit(request, of(request).uploads);
     return conflicting(
-            UploadStream.pipe(request, body -> request.node().blobs().put(body, options)))
+            request.charging(
+                "blobs/" + options.name().orElse(""),
+                () ->
+                    UploadStream.pipe(request, body -> request.node().blobs().put(body, options))))
         .whenComplete((blob, failure) -> release.run())
         .thenApply(
             blob ->

@@ -5,6 +5,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -42,9 +43,14 @@ public sealed interface BlobMessage extends Message {
    * @param createdMillis the time of day at the origin, which is only displayed
    */
   record BeginPut(Put put, Bytes manifest, long createdMillis)
-      implements BlobMessage, LeaderRequest<Pending> {
+      implements BlobMessage, LeaderRequest<Pending>, ChargedRequest {
     public BeginPut {
       Ranges.number("createdMillis", createdMillis);
+    }
+
+    @Override
+    public String target() {
+      return "blobs/" + put.name().orElse("");
     }
   }
 
@@ -52,7 +58,13 @@ public sealed interface BlobMessage extends Message {
   record AwaitCopies(Put put) implements BlobMessage, LeaderRequest<Outcome> {}
 
   /** Makes the blob visible, if the put has its durable copies. */
-  record Publish(Put put) implements BlobMessage, LeaderRequest<Publication> {}
+  record Publish(Put put) implements BlobMessage, LeaderRequest<Publication>, ChargedRequest {
+
+    @Override
+    public String target() {
+      return "blobs/" + put.name().orElse("");
+    }
+  }
 
   /** The response to {@link Publish}. */
   sealed interface Publication extends Message {}
@@ -76,6 +88,8 @@ public sealed interface BlobMessage extends Message {
   record Found(CatalogItem.Entry entry, int copies, Optional<Bytes> manifest, List<Peer> sources)
       implements BlobMessage, Publication {
     public Found {
+      // A caller must not learn of other tokens.
+      entry = entry.withCharges(List.of());
       Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
       sources = Ranges.atMost("sources", MAX_PEERS, sources);
     }
@@ -152,13 +166,18 @@ public sealed interface BlobMessage extends Message {
       String name,
       boolean isConditional,
       Optional<BlobId> expected)
-      implements BlobMessage, LeaderRequest<NameState> {
+      implements BlobMessage, LeaderRequest<NameState>, ChargedRequest {
     public NameBlob {
       CatalogItem.checkName(name);
     }
 
     public MoveName move() {
       return new MoveName(name, isConditional, expected, Optional.of(id));
+    }
+
+    @Override
+    public String target() {
+      return "blobs/" + name;
     }
   }
 

@@ -46,6 +46,7 @@ public final class BlobWireNumbers {
         .addCarried(835, BlobMessage.ReadName.class)
         .addCarried(836, BlobMessage.RefreshName.class)
         .addCarried(837, BlobMessage.NameState.class)
-        .add(838, BlobMessage.Stamp.class);
+        .add(838, BlobMessage.Stamp.class)
+        .add(839, CatalogItem.Charge.class);
   }
 }

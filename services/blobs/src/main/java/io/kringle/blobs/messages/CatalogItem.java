@@ -4,7 +4,9 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.node.spi.BlobReference;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -54,6 +56,7 @@ public sealed interface CatalogItem extends Message {
    *
    * @param copies the wanted number of durable copies; zero until the first put has succeeded
    * @param names an index of the {@link Name}s that hold this blob
+   * @param charges the tokens that have stored the blob and its names, if they had any
    */
   record Entry(
       BlobId id,
@@ -62,6 +65,7 @@ public sealed interface CatalogItem extends Message {
       long createdMillis,
       List<String> names,
       List<Holder> holders,
+      List<Charge> charges,
       UnknownFields unknown)
       implements CatalogItem, BlobReference {
 
@@ -73,6 +77,7 @@ public sealed interface CatalogItem extends Message {
       Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
       names = Ranges.atMost("names", MAX_LISTED_NAMES, names);
       holders = Ranges.atMost("holders", MAX_HOLDERS, holders);
+      charges = Ranges.atMost("charges", MAX_LISTED_NAMES + 1, charges);
     }
 
     /** Returns whether applications can see the blob. */
@@ -86,11 +91,34 @@ public sealed interface CatalogItem extends Message {
     }
 
     public Entry withCopies(int count) {
-      return new Entry(id, length, count, createdMillis, names, holders, unknown);
+      return new Entry(id, length, count, createdMillis, names, holders, charges, unknown);
     }
 
     public Entry withHolders(List<Holder> changed) {
-      return new Entry(id, length, copies, createdMillis, names, changed, unknown);
+      return new Entry(id, length, copies, createdMillis, names, changed, charges, unknown);
+    }
+
+    public Entry withCharges(List<Charge> changed) {
+      return new Entry(id, length, copies, createdMillis, names, holders, changed, unknown);
+    }
+
+    /** Returns the token that is charged for a name, or without one for the blob itself. */
+    public String tokenOf(Optional<String> name) {
+      return charges.stream()
+          .filter(each -> each.name().equals(name))
+          .map(Charge::token)
+          .findFirst()
+          .orElse(FairShare.ANONYMOUS);
+    }
+
+    /** Returns this entry with a token charged for a name, or without one for the blob itself. */
+    public Entry charging(Optional<String> name, String token) {
+      return withCharges(
+          Stream.concat(
+                  charges.stream().filter(each -> !each.name().equals(name)),
+                  Stream.of(new Charge(name, token)))
+              .filter(each -> !each.token().equals(FairShare.ANONYMOUS))
+              .toList());
     }
 
     /** Returns this entry with a name added or removed. */
@@ -98,7 +126,22 @@ public sealed interface CatalogItem extends Message {
       Stream<String> others = names.stream().filter(each -> !each.equals(name));
       List<String> changed =
           (isPresent ? Stream.concat(others, Stream.of(name)).sorted() : others).toList();
-      return new Entry(id, length, copies, createdMillis, changed, holders, unknown);
+      return new Entry(id, length, copies, createdMillis, changed, holders, charges, unknown)
+          .charging(
+              Optional.of(name), isPresent ? tokenOf(Optional.of(name)) : FairShare.ANONYMOUS);
+    }
+  }
+
+  /**
+   * Says whose share of the limits a blob or one of its names takes.
+   *
+   * @param name empty for the blob itself
+   * @param token the {@linkplain Grant#label label} of a token
+   */
+  record Charge(Optional<String> name, String token) {
+    public Charge {
+      name.ifPresent(CatalogItem::checkName);
+      Grant.checkLabel(token);
     }
   }
 

@@ -83,7 +83,7 @@ final class CatalogLeader implements ServiceState {
     this.context = context;
     this.onResigned = onResigned;
     world = node.world();
-    table = new CatalogTable(context.items());
+    table = new CatalogTable(context.items(), context.tokens());
     nodeReports = new NodeReports(world, nodes);
     supervisor = new CopySupervisor(node, context, table, nodes, nodeReports, promptSelf);
     reports = new ReportHandler(table, supervisor, nodes, nodeReports, context.items());
@@ -239,7 +239,7 @@ final class CatalogLeader implements ServiceState {
       return Result.ok(PENDING);
     }
     Entry published = entry.withCopies(Math.max(entry.copies(), put.copies()));
-    Optional<Failure> failure = put.name().flatMap(name -> CatalogTable.nameLimit(entry, name));
+    Optional<Failure> failure = put.name().flatMap(name -> table.nameLimit(entry, name));
     if (failure.isPresent()) {
       endPut(entry, failure);
       return Result.failed(failure.get());

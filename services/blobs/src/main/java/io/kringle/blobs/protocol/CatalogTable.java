@@ -9,8 +9,10 @@ import io.kringle.blobs.messages.CatalogItem.Tombstone;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.TokenCharges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -41,6 +43,8 @@ final class CatalogTable {
   private static final int TOMBSTONE_BYTES = 384;
 
   private final CollectionView view;
+  private final TokenCharges tokens;
+  private final FairShare shares = FairShare.ofStored(CatalogItem.MAX_BLOBS, Long.MAX_VALUE);
   private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
 
   /** The inverse of the entries' holders. */
@@ -55,7 +59,8 @@ final class CatalogTable {
   private long nextSequence;
   private long entryBytes;
 
-  CatalogTable(CollectionView view) {
+  CatalogTable(CollectionView view, TokenCharges tokens) {
+    this.tokens = tokens;
     this.view = view;
     view.all(Entry.class, Entry.PREFIX).forEach(found -> index(found.item()));
     view.all(Tombstone.class, Tombstone.PREFIX)
@@ -68,8 +73,20 @@ final class CatalogTable {
     return entryBytes + (long) TOMBSTONE_BYTES * tombstones.size();
   }
 
-  private long bytesOf(Entry entry) {
-    return BLOB_BYTES + view.bytesOf(entry) + (long) NAME_BYTES * entry.names().size();
+  /** Counts an entry that is added (1) or removed (-1). */
+  private void count(Entry entry, int sign) {
+    long bytes = BLOB_BYTES + view.bytesOf(entry) + (long) NAME_BYTES * entry.names().size();
+    entryBytes += sign * bytes;
+    for (CatalogItem.Charge charge : entry.charges()) {
+      if (charge.name().isPresent()) {
+        long ofName = NAME_BYTES + 6L * charge.name().get().length() + 3L * charge.token().length();
+        tokens.charge(charge.token(), sign * ofName);
+        bytes -= ofName;
+      }
+    }
+    String uploader = entry.tokenOf(Optional.empty());
+    tokens.charge(uploader, sign * bytes);
+    shares.add(uploader, sign, 0);
   }
 
   Optional<Tombstone> tombstone(BlobId id) {
@@ -124,9 +141,10 @@ final class CatalogTable {
 
   /** Adds an unpublished entry. */
   Optional<Failure> add(Manifest manifest, long createdMillis, Message response) {
-    if (entries.size() >= CatalogItem.MAX_BLOBS) {
+    if (!shares.admits(tokens.caller())) {
       String reason =
-          "the shard of the catalog for this id has the maximum of %d blobs; delete some";
+          "the shard of the catalog for this id has the maximum of %d blobs, or the token has had"
+              + " its share of them; delete some";
       return Optional.of(
           Failure.of(Failure.Kind.NO_SPACE, reason.formatted(CatalogItem.MAX_BLOBS)));
     }
@@ -137,8 +155,15 @@ final class CatalogTable {
     batch.put(StoredManifest.key(id), new StoredManifest(Bytes.of(manifest.encode())));
     Entry entry =
         new Entry(
-            id, manifest.length(), 0, createdMillis, List.of(), List.of(), UnknownFields.NONE);
-    return write(batch, entry);
+            id,
+            manifest.length(),
+            0,
+            createdMillis,
+            List.of(),
+            List.of(),
+            List.of(),
+            UnknownFields.NONE);
+    return write(batch, entry.charging(Optional.empty(), tokens.caller()));
   }
 
   Optional<Failure> update(Entry entry) {
@@ -149,12 +174,20 @@ final class CatalogTable {
     return write(batch(response), entry);
   }
 
-  /** Returns the failure if an entry has no room for a name. */
-  static Optional<Failure> nameLimit(Entry entry, String name) {
-    String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
-    return entry.withName(name, false).names().size() >= CatalogItem.MAX_NAMES
-        ? Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason))
-        : Optional.empty();
+  /** Returns the failure if an entry has no room for a name of the caller. */
+  Optional<Failure> nameLimit(Entry entry, String name) {
+    FairShare names = FairShare.ofStored(CatalogItem.MAX_NAMES, Long.MAX_VALUE);
+    entry
+        .withName(name, false)
+        .names()
+        .forEach(other -> names.add(entry.tokenOf(Optional.of(other)), 1, 0));
+    if (!names.admits(tokens.caller())) {
+      String reason =
+          "a blob has at most %d names, and at most three quarters from one token; remove one";
+      return Optional.of(
+          Failure.of(Failure.Kind.TOO_LARGE, reason.formatted(CatalogItem.MAX_NAMES)));
+    }
+    return entry.names().contains(name) ? Optional.empty() : tokens.refusal();
   }
 
   /** Replaces the entry of a blob, if there is one, with a tombstone. */
@@ -218,7 +251,7 @@ final class CatalogTable {
     tombstones.remove(entry.id());
     unindex(entry.id());
     entries.put(entry.id(), entry);
-    entryBytes += bytesOf(entry);
+    count(entry, 1);
     unsettled.add(entry.id());
     for (Holder holder : entry.holders()) {
       held.computeIfAbsent(holder.node().id(), node -> new LinkedHashSet<>()).add(entry.id());
@@ -233,7 +266,7 @@ final class CatalogTable {
         held.computeIfPresent(
             holder.node().id(), (node, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
       }
-      entryBytes -= bytesOf(old);
+      count(old, -1);
     }
   }
 

@@ -8,6 +8,7 @@ import io.kringle.blobs.messages.BlobMessage.RefreshName;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
@@ -51,24 +52,27 @@ final class EntryNames {
       return;
     }
     Optional<Entry> entry = table.get(id).filter(Entry::isPublished);
-    Optional<Failure> full = entry.flatMap(found -> CatalogTable.nameLimit(found, name));
+    Optional<Failure> full = entry.flatMap(found -> table.nameLimit(found, name));
     if (entry.isEmpty() || full.isPresent()) {
       open.complete(full.map(Result::<NameState>failed).orElse(CatalogLeader.notFound(id.hex())));
       return;
     }
     running.add(new Turn(id));
     // The publication must be committed before another shard builds on it.
-    context.items().whenCommitted(() -> forward(request, open));
+    String token = context.tokens().caller();
+    context.items().whenCommitted(() -> forward(request, token, open));
   }
 
-  private void forward(NameBlob request, OpenRequest<NameState> open) {
-    catalog.forwardMove(request, result -> context.guard(() -> moved(request, result, open)));
+  private void forward(NameBlob request, String token, OpenRequest<NameState> open) {
+    catalog.forwardMove(
+        request, result -> context.guard(() -> moved(request, token, result, open)));
   }
 
-  private void moved(NameBlob request, Result<NameState> result, OpenRequest<NameState> open) {
+  private void moved(
+      NameBlob request, String token, Result<NameState> result, OpenRequest<NameState> open) {
     BlobId id = request.id();
     if (result instanceof Result.Ok<NameState> ok) {
-      read(id, request.name(), refreshed -> open.respond(ok.value()));
+      read(id, request.name(), token, refreshed -> open.respond(ok.value()));
       return;
     }
     // A request with an unknown outcome expires instead, and its sender repeats it.
@@ -85,11 +89,11 @@ final class EntryNames {
       open.hold(new Turn(id), () -> refresh(request, open));
     } else {
       running.add(new Turn(id));
-      read(id, request.name(), open::complete);
+      read(id, request.name(), FairShare.ANONYMOUS, open::complete);
     }
   }
 
-  private void read(BlobId id, String name, Consumer<Result<Outcome>> done) {
+  private void read(BlobId id, String name, String token, Consumer<Result<Outcome>> done) {
     catalog
         .readForLeader(name)
         .start(
@@ -97,12 +101,13 @@ final class EntryNames {
                 context.guard(
                     () -> {
                       done.accept(
-                          result.then(state -> list(id, name, state.id().equals(Optional.of(id)))));
+                          result.then(
+                              state -> list(id, name, token, state.id().equals(Optional.of(id)))));
                       endTurn(id);
                     }));
   }
 
-  private Result<Outcome> list(BlobId id, String name, boolean isListed) {
+  private Result<Outcome> list(BlobId id, String name, String token, boolean isListed) {
     Entry entry = table.get(id).filter(Entry::isPublished).orElse(null);
     if (entry == null) {
       return table.tombstone(id).isPresent()
@@ -116,7 +121,10 @@ final class EntryNames {
       return Result.failed(Failure.Kind.TOO_LARGE, "the blob has too many names; remove one");
     }
     return table
-        .update(entry.withName(name, isListed))
+        .update(
+            entry
+                .withName(name, isListed)
+                .charging(Optional.of(name), isListed ? token : FairShare.ANONYMOUS))
         .map(Result::<Outcome>failed)
         .orElse(Result.ok(new Outcome(true)));
   }

@@ -46,7 +46,8 @@ class CatalogClientTest {
   @SuppressWarnings("unchecked")
   private static CatalogClient clientOfCatalogWith(Manifest manifest) {
     CatalogItem.Entry entry =
-        new CatalogItem.Entry(manifest.id(), 1, 1, 0, List.of(), List.of(), UnknownFields.NONE);
+        new CatalogItem.Entry(
+            manifest.id(), 1, 1, 0, List.of(), List.of(), List.of(), UnknownFields.NONE);
     Message found =
         new BlobMessage.Found(entry, 0, Optional.of(Bytes.of(manifest.encode())), List.of());
     ItemCollections catalog =

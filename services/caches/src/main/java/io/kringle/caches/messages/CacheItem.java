@@ -2,7 +2,9 @@ package io.kringle.caches.messages;
 
 import io.kringle.caches.CachesConfig;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Message;
 
 /** The stored items of a shard. */
@@ -25,8 +27,9 @@ public sealed interface CacheItem extends Message {
    * reads these instead of all entries.
    *
    * @param maxBytes the maximum size of the whole cache; 0 for none
+   * @param token the {@linkplain Grant#label label} of the token that is charged for the name
    */
-  record Usage(long entries, long bytes, long maxBytes) implements CacheItem {
+  record Usage(long entries, long bytes, long maxBytes, String token) implements CacheItem {
 
     /** The usage of a cache without entries, which is not stored. */
     public static final Usage NONE = new Usage(0, 0, 0);
@@ -35,6 +38,12 @@ public sealed interface CacheItem extends Message {
       Ranges.within("entries", entries, 0, CachesConfig.MAX_BYTES);
       Ranges.within("bytes", bytes, 0, CachesConfig.MAX_BYTES);
       Ranges.within("maxBytes", maxBytes, 0, CachesConfig.MAX_BYTES);
+      Grant.checkLabel(token);
+    }
+
+    /** Creates totals that name no token. */
+    public Usage(long entries, long bytes, long maxBytes) {
+      this(entries, bytes, maxBytes, FairShare.ANONYMOUS);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.Names;
 import io.kringle.caches.CachesConfig;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.util.List;
@@ -78,9 +79,14 @@ public sealed interface CacheMessage extends Message {
 
   /** Stores a value and ends the lease of its key. */
   record Put(CacheKey key, Bytes value, Retention retention, boolean ifAbsent)
-      implements CacheMessage, Keyed, LeaderRequest<Written> {
+      implements CacheMessage, Keyed, LeaderRequest<Written>, ChargedRequest {
     public Put {
       Ranges.atMost("the size of value", KringleCaches.MAX_VALUE_BYTES, value.size());
+    }
+
+    @Override
+    public String target() {
+      return "caches/" + key.cache();
     }
   }
 

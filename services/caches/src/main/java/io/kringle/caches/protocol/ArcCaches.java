@@ -10,6 +10,7 @@ import io.kringle.caches.messages.CacheMessage.Retention;
 import io.kringle.caches.messages.CacheMessage.Totals;
 import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemLoader;
@@ -45,6 +46,10 @@ final class ArcCaches {
   final List<Shard> shards;
   private final CacheServer server;
   private final Map<String, Account> accounts = new TreeMap<>();
+
+  /** The caches that have entries, by the token that has written the first. */
+  final FairShare names = FairShare.ofStored(CacheMessage.MAX_CACHES, Long.MAX_VALUE);
+
   private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
   private final Alarm nextCheck;
   private final ItemLoader loader;
@@ -66,6 +71,7 @@ final class ArcCaches {
   /** One cache in this arc. */
   private final class Account {
     final ClockHand ownHand;
+    String token = FairShare.ANONYMOUS;
     long entries;
     long size;
     long maxBytes;
@@ -97,7 +103,14 @@ final class ArcCaches {
   /** Notes that the totals of a cache in one shard have changed. */
   void account(String cache, Usage before, Usage after) {
     Account account = accounts.computeIfAbsent(cache, Account::new);
+    boolean wasEmpty = account.entries == 0;
     account.entries += after.entries() - before.entries();
+    if (wasEmpty && account.entries > 0) {
+      account.token = after.token();
+      names.add(account.token, 1, 0);
+    } else if (!wasEmpty && account.entries == 0) {
+      names.add(account.token, -1, 0);
+    }
     account.size += after.bytes() - before.bytes();
     if (after.maxBytes() != before.maxBytes()) {
       account.maxBytes = after.maxBytes();
@@ -107,6 +120,13 @@ final class ArcCaches {
     }
     bytes += charge(cache, after) - charge(cache, before);
     nextCheck.within(IDLE_INTERVAL);
+  }
+
+  /** Returns the token that is charged for the name of a cache; empty if it has no entries. */
+  Optional<String> ownerOf(String cache) {
+    return Optional.ofNullable(accounts.get(cache))
+        .filter(account -> account.entries > 0)
+        .map(account -> account.token);
   }
 
   private static long charge(String cache, Usage usage) {
@@ -123,15 +143,14 @@ final class ArcCaches {
   }
 
   /** Evicts entries until one of this size fits. Returns the outcome that its write will have. */
-  Result<Outcome> makeRoom(String cache, long maxBytes, long size) {
+  Result<Outcome> makeRoom(String cache, String token, long maxBytes, long size) {
     if (uncommittedBytes >= server.maxUncommittedBytes()) {
       return Result.failed(ReplicatedService.BUSY);
     }
     measureIfDue();
     long charged = size + CacheLayout.usageBytes(cache);
     long share = shareOf(maxBytes);
-    Optional<Account> account = open(cache);
-    if (account.isEmpty()) {
+    if (ownerOf(cache).isEmpty() && !names.admits(token)) {
       return Result.ok(Outcome.TOO_MANY_CACHES);
     } else if (size > share) {
       return Result.ok(Outcome.ABOVE_MAXIMUM);
@@ -140,13 +159,13 @@ final class ArcCaches {
     } else if (charged > limit || isFull || server.capacities.total().isFull()) {
       return Result.ok(Outcome.NO_SPACE);
     }
-    if (account.get().excess() > 0) {
+    Account account = open(cache);
+    if (account.excess() > 0) {
       nextCheck.within(SHRINK_INTERVAL);
     }
     return account
-        .get()
         .ownHand
-        .evict(toEvict(account.get().size, size, share))
+        .evict(toEvict(account.size, size, share))
         .or(() -> hand.evict(toEvict(bytes, charged, limit)))
         .map(Result::<Outcome>failed)
         .orElseGet(() -> Result.ok(Outcome.STORED));
@@ -174,15 +193,12 @@ final class ArcCaches {
     shard.context.items().whenCommitted(() -> uncommittedBytes -= size);
   }
 
-  /** Returns the account of a cache; empty if too many other caches have entries. */
-  private Optional<Account> open(String cache) {
+  /** Returns the account of a cache. At the limit, a new one replaces those without entries. */
+  private Account open(String cache) {
     if (accounts.size() >= CacheMessage.MAX_CACHES && !accounts.containsKey(cache)) {
       accounts.values().removeIf(account -> account.entries == 0);
-      if (accounts.size() >= CacheMessage.MAX_CACHES) {
-        return Optional.empty();
-      }
     }
-    return Optional.of(accounts.computeIfAbsent(cache, Account::new));
+    return accounts.computeIfAbsent(cache, Account::new);
   }
 
   private void measureIfDue() {
@@ -236,16 +252,16 @@ final class ArcCaches {
   void countRead(String cache, boolean isHit) {
     if (isHit) {
       server.hits++;
-      open(cache).ifPresent(account -> account.hits++);
+      open(cache).hits++;
     } else {
       server.misses++;
-      open(cache).ifPresent(account -> account.misses++);
+      open(cache).misses++;
     }
   }
 
   void countEviction(String cache) {
     server.evictions++;
-    open(cache).ifPresent(account -> account.evictions++);
+    open(cache).evictions++;
   }
 
   List<Totals> totals(String prefix) {

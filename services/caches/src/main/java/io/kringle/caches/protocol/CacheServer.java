@@ -6,6 +6,7 @@ import io.kringle.caches.messages.CacheItem.Usage;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Description;
 import io.kringle.common.Alarm;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
@@ -155,6 +156,18 @@ final class CacheServer {
     if (capacities.onReport(from, capacity)) {
       arcs.values().forEach(ArcCaches::measure);
     }
+  }
+
+  /** Returns a warning if a token has used most of its share of the names of caches. */
+  Optional<String> warning() {
+    String text =
+        "the token %s holds the most names of caches, %d %% of %d: clear the caches that it no"
+            + " longer needs";
+    return arcs.values().stream()
+        .flatMap(arc -> arc.names.largest().stream())
+        .filter(FairShare.Largest::isNearShare)
+        .max(Comparator.comparingLong(FairShare.Largest::percent))
+        .map(most -> text.formatted(most.user(), most.percent(), CacheMessage.MAX_CACHES));
   }
 
   void metrics(MetricsSnapshot metrics) {

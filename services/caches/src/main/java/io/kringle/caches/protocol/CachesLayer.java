@@ -7,6 +7,7 @@ import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Callbacks;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.LeaderRequest;
@@ -137,6 +138,11 @@ public final class CachesLayer implements Layer {
     } else if (message instanceof CacheMessage.Capacity capacity) {
       server.onCapacity(from, capacity);
     }
+  }
+
+  @Override
+  public void health(HealthReport report) {
+    server.warning().ifPresent(report::action);
   }
 
   @Override

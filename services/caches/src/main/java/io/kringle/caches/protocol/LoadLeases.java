@@ -2,6 +2,7 @@ package io.kringle.caches.protocol;
 
 import io.kringle.KringleCache;
 import io.kringle.caches.messages.CacheKey;
+import io.kringle.common.FairShare;
 import io.kringle.common.Timer;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.ServiceContext;
@@ -26,14 +27,16 @@ final class LoadLeases {
 
   private final ServiceContext context;
   private final Map<String, Lease> leases = new LinkedHashMap<>();
-  private long heapBytes;
+  private final FairShare shares;
 
   private static final class Lease {
+    final String chargedTo;
     final long session;
     final long token;
     Timer expiry = Timer.NONE;
 
-    Lease(long session, long token) {
+    Lease(String chargedTo, long session, long token) {
+      this.chargedTo = chargedTo;
       this.session = session;
       this.token = token;
     }
@@ -41,21 +44,24 @@ final class LoadLeases {
 
   LoadLeases(ServiceContext context) {
     this.context = context;
+    shares =
+        FairShare.ofStored(Long.MAX_VALUE, context.host().memory().limitBytes() / MEMORY_DIVISOR);
   }
 
   /**
    * Returns the token of the session's lease; empty if another session has the key, or the leases
-   * of the shard fill its memory.
+   * of the shard fill its memory or the caller's share of it.
    */
   OptionalLong acquire(String key, long session) {
     Lease lease = leases.get(key);
     if (lease == null) {
-      if (heapBytes > context.host().memory().limitBytes() / MEMORY_DIVISOR) {
+      String caller = context.tokens().caller();
+      if (!shares.admits(caller)) {
         return OptionalLong.empty();
       }
-      lease = new Lease(session, context.random().nextLong() | 1);
+      lease = new Lease(caller, session, context.random().nextLong() | 1);
       leases.put(key, lease);
-      heapBytes += bytesOf(key);
+      charge(caller, bytesOf(key));
     }
     return lease.session == session && renew(key, lease.token)
         ? OptionalLong.of(lease.token)
@@ -82,7 +88,7 @@ final class LoadLeases {
     Lease lease = leases.remove(key);
     if (lease != null) {
       lease.expiry.cancel();
-      heapBytes -= bytesOf(key);
+      charge(lease.chargedTo, -bytesOf(key));
       context.wake(key);
     }
   }
@@ -91,11 +97,16 @@ final class LoadLeases {
     leases.keySet().stream().filter(key -> key.startsWith(prefix)).toList().forEach(this::end);
   }
 
+  private void charge(String token, long bytes) {
+    shares.add(token, 0, bytes);
+    context.tokens().charge(token, bytes);
+  }
+
   private static long bytesOf(String key) {
     return LEASE_BYTES + LeaderMemory.bytesOf(key);
   }
 
   long heapBytes() {
-    return heapBytes;
+    return shares.bytes();
   }
 }

@@ -209,7 +209,7 @@ final class Shard implements ServiceState {
     ArcCaches arc = arc();
     long maxBytes = arc.maxBytes(name.cache(), retention.maxBytes());
     long size = CacheLayout.entryBytes(key, value);
-    return arc.makeRoom(name.cache(), maxBytes, size)
+    return arc.makeRoom(name.cache(), context.tokens().caller(), maxBytes, size)
         .then(
             outcome -> {
               ShardBatch batch = new ShardBatch(this);

@@ -53,7 +53,8 @@ final class ShardBatch {
         new Usage(
             usage.entries() + entries,
             usage.bytes() + bytes,
-            maxBytes > 0 ? maxBytes : usage.maxBytes());
+            maxBytes > 0 ? maxBytes : usage.maxBytes(),
+            shard.arc().ownerOf(cache).orElse(shard.context.tokens().caller()));
     changes.put(cache, new Change(change.before(), after));
   }
 

@@ -22,7 +22,9 @@ final class Rejections {
           case ABOVE_BUDGET ->
               "it exceeds its range's share of the members' budget; raise caches.budget";
           case TOO_MANY_CACHES ->
-              CacheMessage.MAX_CACHES + " other caches have entries; clear some of them";
+              CacheMessage.MAX_CACHES
+                  + " other caches have entries, or the token has had its share of them; clear"
+                  + " some";
           default ->
               "a member that stores its range is short of memory or disk space; free or add some";
         };

@@ -3,6 +3,7 @@ package io.kringle.leases.messages;
 import io.kringle.Names;
 import io.kringle.RingClient;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
@@ -39,12 +40,14 @@ public sealed interface LeaseItem extends Message {
    *
    * @param token the position in line and the fencing token; never reused
    * @param credential that of a client, as the leader that received the request has verified it
+   * @param chargedTo the {@linkplain Grant#label label} of the access token that has asked for it
    * @param resource what was granted; empty while waiting
    */
   record StoredLease(
       long token,
       LeaseMessage.Acquire request,
       Optional<RingClient.Credential> credential,
+      String chargedTo,
       Optional<String> resource,
       long grantedAt,
       boolean isRevoked,
@@ -52,6 +55,7 @@ public sealed interface LeaseItem extends Message {
       implements LeaseItem {
     public StoredLease {
       Ranges.notNegative("token", token);
+      Grant.checkLabel(chargedTo);
       resource.ifPresent(name -> Ranges.length("the resource", name, Names.MAX_BYTES));
     }
 
@@ -87,17 +91,19 @@ public sealed interface LeaseItem extends Message {
 
     public StoredLease granted(String what, long time) {
       return new StoredLease(
-          token, request, credential, Optional.of(what), time, isRevoked, unknown);
+          token, request, credential, chargedTo, Optional.of(what), time, isRevoked, unknown);
     }
 
     public StoredLease revoked() {
-      return new StoredLease(token, request, credential, resource, grantedAt, true, unknown);
+      return new StoredLease(
+          token, request, credential, chargedTo, resource, grantedAt, true, unknown);
     }
   }
 
   /** Makes a resource a member of a pool. */
-  record PoolResource(String pool, String resource) implements LeaseItem {
+  record PoolResource(String pool, String resource, String chargedTo) implements LeaseItem {
     public PoolResource {
+      Grant.checkLabel(chargedTo);
       LeaseFields.name("pool", pool);
       LeaseFields.name("resource", resource);
     }

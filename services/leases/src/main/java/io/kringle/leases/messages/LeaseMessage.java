@@ -3,6 +3,7 @@ package io.kringle.leases.messages;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.VerifiedClient;
@@ -36,7 +37,7 @@ public sealed interface LeaseMessage extends Message {
       Peer node,
       Optional<ClientProfile> profile,
       Optional<Bid> bid)
-      implements LeaseMessage, LeaderRequest<AcquireResponse> {
+      implements LeaseMessage, LeaderRequest<AcquireResponse>, ChargedRequest {
 
     public Acquire {
       LeaseFields.name("name", name);
@@ -50,6 +51,11 @@ public sealed interface LeaseMessage extends Message {
 
     public Kind kind() {
       return bid.isPresent() ? Kind.SINGLETON : isPool ? Kind.POOL : Kind.LEASE;
+    }
+
+    @Override
+    public String target() {
+      return (isPool ? "pools/" : "leases/") + name;
     }
   }
 
@@ -182,11 +188,16 @@ public sealed interface LeaseMessage extends Message {
 
   /** Adds a resource to a pool, or removes it. */
   record ChangePool(String pool, String resource, boolean isAdded)
-      implements LeaseMessage, LeaderRequest<Applied> {
+      implements LeaseMessage, LeaderRequest<Applied>, ChargedRequest {
 
     public ChangePool {
       LeaseFields.name("pool", pool);
       LeaseFields.name("resource", resource);
+    }
+
+    @Override
+    public String target() {
+      return "pools/" + pool;
     }
   }
 

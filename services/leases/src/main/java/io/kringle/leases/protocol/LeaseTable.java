@@ -1,5 +1,6 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
@@ -10,6 +11,7 @@ import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseItem.Withdrawn;
 import io.kringle.leases.messages.LeaseMessage.Kind;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.TokenCharges;
 import io.kringle.ring.Message;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -28,10 +30,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseTable {
 
+  /** The maximum number of leases, waiters and pool resources in a shard. */
+  static final int MAX_ITEMS = 32_768;
+
   /** The assumed heap of an item's entries in the indexes. */
   private static final int INDEX_BYTES = 512;
 
+  /** A lease pays in advance for the silence that may be recorded for it. */
+  private static final int SILENCE_BYTES = 256;
+
   private final CollectionView view;
+  private final TokenCharges tokens;
+  private final FairShare shares = FairShare.ofStored(MAX_ITEMS, Long.MAX_VALUE);
   private final Map<String, LeaseItem> items = new HashMap<>();
 
   /** The value of each edited key before the uncommitted edits. */
@@ -46,7 +56,8 @@ final class LeaseTable {
   private long heapBytes;
 
   /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
-  LeaseTable(CollectionView view, int recoveries) {
+  LeaseTable(CollectionView view, TokenCharges tokens, int recoveries) {
+    this.tokens = tokens;
     this.view = view;
     view.all(LeaseItem.class, LeaseItem.PREFIX).forEach(found -> index(found.item()));
     // Every leader derives the same epoch, so it can wait for the next write of the counter.
@@ -109,12 +120,29 @@ final class LeaseTable {
     return heapBytes;
   }
 
-  private long bytesOf(@Nullable LeaseItem item) {
-    return item == null ? 0 : INDEX_BYTES + view.bytesOf(item);
+  /** Counts an item that is added (1) or removed (-1). */
+  private void count(@Nullable LeaseItem item, int sign) {
+    if (item == null || item instanceof Silence) {
+      return;
+    }
+    long bytes = INDEX_BYTES + view.bytesOf(item);
+    if (item instanceof StoredLease lease) {
+      bytes += SILENCE_BYTES;
+      charge(lease.chargedTo(), sign, bytes);
+    } else if (item instanceof PoolResource member) {
+      charge(member.chargedTo(), sign, bytes);
+    }
+    heapBytes += sign * bytes;
   }
 
-  int size() {
-    return items.size();
+  private void charge(String token, int sign, long bytes) {
+    shares.add(token, sign, 0);
+    tokens.charge(token, sign * bytes);
+  }
+
+  /** Returns whether the caller may add a lease, a waiter or a resource to this shard. */
+  boolean hasRoom() {
+    return shares.admits(tokens.caller());
   }
 
   /** Returns the number of keys with uncommitted edits. */
@@ -175,7 +203,8 @@ final class LeaseTable {
   }
 
   private void index(LeaseItem item) {
-    heapBytes += bytesOf(item) - bytesOf(items.put(item.key(), item));
+    count(items.put(item.key(), item), -1);
+    count(item, 1);
     if (item instanceof StoredLease lease) {
       byToken.put(lease.token(), lease);
       byRequest.put(lease.request().id(), lease);
@@ -192,7 +221,7 @@ final class LeaseTable {
 
   private void unindex(String key) {
     LeaseItem item = items.remove(key);
-    heapBytes -= bytesOf(item);
+    count(item, -1);
     if (item instanceof StoredLease lease) {
       byToken.remove(lease.token());
       byRequest.remove(lease.request().id());

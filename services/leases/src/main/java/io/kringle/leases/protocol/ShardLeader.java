@@ -43,9 +43,6 @@ import java.util.function.Consumer;
  */
 final class ShardLeader implements ServiceState {
 
-  /** The maximum number of leases, waiters and pool resources in a shard. */
-  private static final int MAX_ITEMS = 32_768;
-
   /** Bounds the size of one change. A later sweep continues the work. */
   private static final int MAX_EDITS = 256;
 
@@ -68,7 +65,7 @@ final class ShardLeader implements ServiceState {
     this.context = context;
     this.server = server;
     sweep = new Alarm(context, this::expire);
-    table = new LeaseTable(context.items(), context.term().recoveries());
+    table = new LeaseTable(context.items(), context.tokens(), context.term().recoveries());
     expiry = new LeaseExpiry(context, table, server.knownSilences(context.id()));
     recoveryEnd = context.now() + recoveryDelay.toNanos();
     sweep.within(Duration.ZERO);
@@ -108,8 +105,13 @@ final class ShardLeader implements ServiceState {
     if (!isFree && !request.mayWait()) {
       return Result.ok(new LeaseMessage.Taken());
     }
-    if (table.size() >= MAX_ITEMS) {
+    if (!table.hasRoom()) {
       return full();
+    }
+    // Unlike the lack of space, this also stops singletons, whose names a client may make up.
+    Optional<Failure> beyondShare = context.tokens().refusal();
+    if (beyondShare.isPresent()) {
+      return Result.failed(beyondShare.get());
     }
     table.put(table.counter().next());
     StoredLease lease =
@@ -117,6 +119,7 @@ final class ShardLeader implements ServiceState {
             table.counter().last(),
             request,
             context.host().identities().credentials().apply(request.node().id()),
+            context.tokens().caller(),
             Optional.empty(),
             0,
             false,
@@ -250,7 +253,8 @@ final class ShardLeader implements ServiceState {
 
   Result<Applied> changePool(ChangePool change) {
     LeaseLine line = table.line(change.pool(), Kind.POOL);
-    PoolResource member = new PoolResource(change.pool(), change.resource());
+    PoolResource member =
+        new PoolResource(change.pool(), change.resource(), context.tokens().caller());
     boolean isMember = line.resources.contains(change.resource());
     if (change.isAdded() && !isMember) {
       if (line.resources.size() >= KringlePool.MAX_RESOURCES) {
@@ -260,7 +264,7 @@ final class ShardLeader implements ServiceState {
                 + KringlePool.MAX_RESOURCES
                 + " resources; use several pools");
       }
-      if (table.size() >= MAX_ITEMS) {
+      if (!table.hasRoom()) {
         return full();
       }
       table.put(member);
@@ -274,9 +278,10 @@ final class ShardLeader implements ServiceState {
   private static <R> Result<R> full() {
     return Result.failed(
         Failure.Kind.OVERLOADED,
-        "the shard of the lease table that stores this name is full: it has "
-            + MAX_ITEMS
-            + " leases, waiters and resources; release some");
+        "the shard of the lease table that stores this name is full: it takes "
+            + LeaseTable.MAX_ITEMS
+            + " leases, waiters and resources, and at most three quarters from one token; release"
+            + " some");
   }
 
   private void remove(StoredLease lease) {

@@ -5,6 +5,7 @@ import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.util.List;
@@ -32,12 +33,17 @@ public sealed interface SagaMessage extends Message {
 
   /** Starts a saga; {@code plan} is empty if the sender does not define it. */
   record StartSaga(String name, String id, long token, Bytes input, List<PlannedStep> plan)
-      implements SagaMessage, LeaderRequest<SagaAck> {
+      implements SagaMessage, LeaderRequest<SagaAck>, ChargedRequest {
     public StartSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
       Ranges.atMost("the size of an input", KringleSagas.MAX_INPUT_BYTES, input.size());
       plan = SagaLimits.checkPlan(plan);
+    }
+
+    @Override
+    public String target() {
+      return "sagas/" + name;
     }
   }
 

@@ -6,6 +6,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
@@ -23,8 +24,13 @@ public sealed interface TaskMessage extends Message {
   String NO_WORKERS = "the queue has no workers";
 
   /** A request that names the queue whose partition it is sent to. */
-  interface OfQueue {
+  interface OfQueue extends ChargedRequest {
     String queue();
+
+    @Override
+    default String target() {
+      return "queues/" + queue();
+    }
   }
 
   /**

@@ -172,6 +172,10 @@ public final class PartitionLeader implements ServiceState {
       return Optional.of(
           Failure.of(Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
     }
+    if (request instanceof TaskMessage.PollRequest && isIdle()) {
+      // A worker keeps even an empty partition in memory.
+      return partition.context.tokens().refusal();
+    }
     return conflictsWithJob(request) ? Optional.of(partition.busy()) : Optional.empty();
   }
 

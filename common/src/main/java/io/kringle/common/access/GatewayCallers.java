@@ -1,0 +1,59 @@
+package io.kringle.common.access;
+
+import io.kringle.common.FairShare;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Tells for which token a node's gateway is changing a resource, so that the resource's leader can
+ * charge that token. The name of the resource is the link, because a call passes through several
+ * threads and batches before it is sent. If two tokens change one resource at the same time, the
+ * later one is charged for both.
+ *
+ * <p>Holds one entry for each request in progress. Thread-safe.
+ */
+public final class GatewayCallers {
+  /** Invariant: no list is empty. Guarded by this. */
+  private final Map<String, List<String>> tokens = new HashMap<>();
+
+  /**
+   * Runs an operation for a caller, and returns its result.
+   *
+   * @param resource as in the path of its routes, such as {@code queues/mail}
+   */
+  public <T> CompletionStage<T> run(
+      Grant caller, String resource, Supplier<CompletionStage<T>> operation) {
+    String token = caller.label();
+    begin(resource, token);
+    boolean hasStarted = false;
+    try {
+      CompletionStage<T> result = operation.get();
+      var unused = result.whenComplete((value, failure) -> end(resource, token));
+      hasStarted = true;
+      return result;
+    } finally {
+      if (!hasStarted) {
+        end(resource, token);
+      }
+    }
+  }
+
+  private synchronized void begin(String resource, String token) {
+    tokens.computeIfAbsent(resource, none -> new ArrayList<>()).add(token);
+  }
+
+  private synchronized void end(String resource, String token) {
+    tokens.computeIfPresent(
+        resource, (same, all) -> all.remove(token) && all.isEmpty() ? null : all);
+  }
+
+  /** Returns the {@linkplain Grant#label label} of the token that is changing a resource. */
+  public synchronized String tokenOf(String resource) {
+    List<String> all = tokens.get(resource);
+    return all == null ? FairShare.ANONYMOUS : all.get(all.size() - 1);
+  }
+}

@@ -1,0 +1,83 @@
+package io.kringle.http;
+
+import static io.kringle.fixtures.GatewayFixture.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.fixtures.GatewayFixture;
+import io.kringle.testkit.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a caller stores over HTTP is charged to its token, even if that has no prefixes. */
+final class TokenSharesHttpTest {
+  @TempDir static Path directory;
+  private static Kringle node;
+  private static String admin;
+  private static String greedy;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node =
+        Kringle.builder()
+            .http("127.0.0.1:0")
+            .data(directory)
+            .set("http-gateway.access", "tokens")
+            .startAndWait();
+    admin = Files.readString(directory.resolve("admin-token")).strip();
+    String request = "{\"name\": \"greedy\", \"roles\": [\"write\"]}";
+    greedy = json(send(admin, "POST", "/v1/tokens", request)).required("token").asText();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static HttpResponse<String> send(String token, String method, String path, String body) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
+            .header("Authorization", "Bearer " + token)
+            .method(method, BodyPublishers.ofString(body))
+            .build();
+    return Await.join(GatewayFixture.CLIENT.sendAsync(request, BodyHandlers.ofString()));
+  }
+
+  @Test
+  void aTokenLeavesNamesOfCachesToOthersAndHealthNamesIt() {
+    int stored = 0;
+    while (send(greedy, "PUT", "/v1/caches/c" + stored + "/key", "x").statusCode() == 204) {
+      stored++;
+    }
+
+    assertThat(stored).isEqualTo(750);
+    assertThat(send(greedy, "PUT", "/v1/caches/c0/other", "x").statusCode()).isEqualTo(204);
+    assertThat(send(admin, "PUT", "/v1/caches/prices/key", "x").statusCode()).isEqualTo(204);
+    assertThat(send(admin, "GET", "/healthz", "").body())
+        .containsPattern("the token 'greedy' \\(\\w+\\) holds the most names of caches, 75 %");
+  }
+
+  @Test
+  void aTokenLeavesNamesOfABlobToOthers() {
+    String id = json(send(admin, "POST", "/v1/blobs?name=own", "same")).required("id").asText();
+    assertThat(send(greedy, "POST", "/v1/blobs?name=n0", "same").statusCode()).isEqualTo(201);
+    int names = 1;
+    while (send(greedy, "PUT", "/v1/blob-names/n" + names + "?id=" + id, "").statusCode() == 204) {
+      names++;
+    }
+
+    assertThat(names).isEqualTo(24);
+    assertThat(send(greedy, "POST", "/v1/blobs?name=more", "same").statusCode()).isEqualTo(413);
+    assertThat(send(admin, "PUT", "/v1/blob-names/new?id=" + id, "").statusCode()).isEqualTo(204);
+  }
+}

@@ -1,0 +1,213 @@
+package io.kringle.node.permissions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.BlobOptions;
+import io.kringle.Kringle;
+import io.kringle.Schedule;
+import io.kringle.common.access.GatewayCallers;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.LeaderMemory;
+import io.kringle.testing.SimulatedMisses;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Whatever one token stores, other tokens can still store everything. */
+final class TokenSharesTest {
+  /** The leader memory that is left for the test, so that a flood is short. */
+  private static final long ROOM_BYTES = 600_000;
+
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Grant GREEDY = grant("greedy");
+  private static final Grant MODEST = grant("modest");
+
+  /** The kinds of collections that no caller can fill with stored data, and why. */
+  private static final Map<String, String> NOT_FLOODED =
+      Map.of(
+          "CALLS", "takes memory only while a handler runs",
+          "SAGA_TASKS", "is filled through SAGAS",
+          "TOPIC_INDEX", "keeps nothing in memory",
+          "CACHES", "keeps entries on disk; TokenSharesHttpTest floods their names");
+
+  private final GuardedRing guarded = new GuardedRing();
+
+  /** A way to take leader memory, with a new name each time. */
+  enum Flood {
+    DETACHED_LEASES(
+        "LEASES",
+        "leases",
+        (node, name) -> node.leases().acquireDetached(name, "h", HOUR, Duration.ZERO)),
+    POOLS("LEASES", "pools", (node, name) -> node.leases().pool(name).add("resource")),
+    TASKS(
+        "TASKS", "queues", (node, name) -> node.tasks().queue(name, String.class).enqueue("task")),
+    SCHEDULES(
+        "TASKS",
+        "queues",
+        (node, name) ->
+            node.tasks()
+                .queue(name, String.class)
+                .schedules()
+                .put("s", Schedule.every("1h"), "task")),
+    SAGAS(
+        "SAGAS",
+        "sagas",
+        (node, name) -> node.sagas().saga(name, String.class).start("id", "input")),
+    BLOBS(
+        "BLOBS",
+        "blobs",
+        (node, name) -> node.blobs().put(Path.of(name), BlobOptions.DEFAULT.name(name).copies(1)));
+
+    final String kind;
+    final String routes;
+
+    // Justification: the functions have no state.
+    @SuppressWarnings("ImmutableEnumChecker")
+    final BiFunction<Kringle, String, CompletionStage<?>> store;
+
+    Flood(String kind, String routes, BiFunction<Kringle, String, CompletionStage<?>> store) {
+      this.kind = kind;
+      this.routes = routes;
+      this.store = store;
+    }
+  }
+
+  private static Grant grant(String name) {
+    return new Grant(
+        name + "-id", name, Set.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
+  }
+
+  @AfterEach
+  void close() {
+    guarded.close();
+  }
+
+  @Test
+  void everyKindOfCollectionIsFlooded() {
+    assertThat(
+            Arrays.stream(CollectionKind.class.getFields())
+                .map(Field::getName)
+                .filter(kind -> !NOT_FLOODED.containsKey(kind)))
+        .hasSameElementsAs(Arrays.stream(Flood.values()).map(flood -> flood.kind).toList());
+  }
+
+  static Stream<Arguments> floods() {
+    return Arrays.stream(Flood.values())
+        .flatMap(flood -> Stream.of(Arguments.of(flood, "client"), Arguments.of(flood, "gateway")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("floods")
+  void aFloodLeavesRoomForEveryFeatureOfOtherTokens(Flood flood, String via) {
+    leaveLittleRoom();
+    Kringle node = via.equals("client") ? guarded.client(GREEDY) : guarded.member();
+    GatewayCallers gateway = node.feature(GatewayCallers.class);
+
+    String rejection =
+        untilRejected(
+            name ->
+                gateway.run(
+                    GREEDY, flood.routes + "/" + name, () -> flood.store.apply(node, name)));
+
+    assertOthersHaveRoom();
+    assertThat(rejection).contains("'greedy' (greedy-id) has had its share");
+    assertHealthNamesGreedy();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Flood.class)
+  void theNextLeaderChargesTheSameToken(Flood flood) {
+    guarded.get(flood.store.apply(guarded.client(GREEDY), "name"));
+
+    guarded.ring.crash(0);
+    guarded.ring.restart(0);
+    guarded.run(Duration.ofSeconds(10));
+
+    leaveLittleRoom();
+    assertHealthNamesGreedy();
+  }
+
+  @Test
+  void workersOfEmptyQueuesLeaveRoomForOtherTokens() {
+    leaveLittleRoom();
+    Kringle client = guarded.client(GREEDY);
+    for (int i = 0; i < 150; i++) {
+      client.tasks().queue("empty" + i, String.class).work(task -> {});
+    }
+    guarded.run(Duration.ofSeconds(2));
+
+    assertOthersHaveRoom();
+    assertHealthNamesGreedy();
+  }
+
+  private String untilRejected(Function<String, CompletionStage<?>> store) {
+    for (int i = 0; i < 2_000; i++) {
+      Optional<Throwable> failure =
+          guarded.get(
+              store
+                  .apply("n".repeat(100) + i)
+                  .handle((value, thrown) -> Optional.ofNullable(thrown)));
+      if (failure.isPresent()) {
+        return failure.get().getMessage();
+      }
+    }
+    throw new AssertionError("the flood was never rejected");
+  }
+
+  private void assertOthersHaveRoom() {
+    Kringle modest = guarded.client(MODEST);
+    for (Flood each : Flood.values()) {
+      guarded.get(each.store.apply(modest, "modest-" + each));
+    }
+  }
+
+  private void assertHealthNamesGreedy() {
+    List<String> actions = guarded.get(guarded.member().health()).actions();
+    assertThat(actions).anyMatch(text -> text.contains("'greedy' (greedy-id) holds the most"));
+  }
+
+  private void leaveLittleRoom() {
+    SimulatedMisses.inStep(
+        guarded.ring,
+        0,
+        services -> {
+          LeaderMemory memory = services.memory();
+          memory.open(new Ballast(memory.limitBytes() - ROOM_BYTES)).touch();
+        });
+  }
+
+  private record Ballast(long requiredBytes) implements LeaderMemory.Holder {
+    @Override
+    public long cachedBytes() {
+      return 0;
+    }
+
+    @Override
+    public void dropCaches() {}
+
+    @Override
+    public boolean canUnload() {
+      return false;
+    }
+
+    @Override
+    public void unload() {}
+  }
+}
