@@ -1,11 +1,13 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.DeferredCalls;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -17,7 +19,9 @@ import java.util.function.Consumer;
  * being built.
  */
 final class LocalRequests {
-  private final OperationClient client;
+  private final OperationServer server;
+  private final DeferredCalls later;
+  private final BiConsumer<ClientMessage, Runnable> whenRoom;
 
   /**
    * The further chunks of the multi-key read that is being served. They go before other requests,
@@ -27,22 +31,26 @@ final class LocalRequests {
 
   private boolean isServingBatch;
 
-  LocalRequests(OperationClient client) {
-    this.client = client;
+  /** {@code whenRoom} starts a request once there is room for its reply. */
+  LocalRequests(
+      OperationServer server, DeferredCalls later, BiConsumer<ClientMessage, Runnable> whenRoom) {
+    this.server = server;
+    this.later = later;
+    this.whenRoom = whenRoom;
   }
 
   /** Sends a request. Writes keep their order; a read may wait until there is room for it. */
   void send(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
     if (isServingBatch && request instanceof RecordMessage.ReadAll) {
-      nextChunks.add(() -> client.server.serve(request, reply));
+      nextChunks.add(() -> server.serve(request, reply));
     } else {
-      client.later(() -> client.whenRoomFor(request, () -> serve(request, reply)));
+      later.add(() -> whenRoom.accept(request, () -> serve(request, reply)));
     }
   }
 
   private void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
     isServingBatch = request instanceof RecordMessage.ReadAll;
-    client.server.serve(request, reply);
+    server.serve(request, reply);
     while (!nextChunks.isEmpty()) {
       nextChunks.remove().run();
     }
@@ -51,9 +59,9 @@ final class LocalRequests {
 
   /** Reads the local replica, and then runs {@code asked}, whether or not the read has ended. */
   void readStale(String key, Consumer<Optional<Versioned>> done, Runnable asked) {
-    client.later(
+    later.add(
         () -> {
-          client.server.readStale(key, done);
+          server.readStale(key, done);
           asked.run();
         });
   }

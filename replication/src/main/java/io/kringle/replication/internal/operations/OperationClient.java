@@ -41,7 +41,7 @@ public final class OperationClient {
   final ReplicationContext node;
   final OperationServer server;
   final LeaderCache leaders = new LeaderCache();
-  final LocalRequests local = new LocalRequests(this);
+  final LocalRequests local;
   final AppendBundler appends = new AppendBundler(this);
 
   /** A finished operation is removed immediately, so a slow one delays no other. */
@@ -60,6 +60,7 @@ public final class OperationClient {
     this.server = server;
     this.inFlight = new Deadlines(node.world);
     this.answers = new DeferredCalls(node.world);
+    this.local = new LocalRequests(server, answers, this::whenRoomFor);
   }
 
   /** Executes a request; {@code done} is called once, in a later step, within the timeout. */
@@ -94,7 +95,7 @@ public final class OperationClient {
   }
 
   /** Starts a write now, and anything else {@linkplain #whenRoom when there is room}. */
-  void whenRoomFor(ClientMessage request, Runnable start) {
+  private void whenRoomFor(ClientMessage request, Runnable start) {
     // A request to a collection may be a read.
     if ((request instanceof ClientMessage.Mutation || request instanceof RecordMessage.WriteAll)
         && !(request instanceof CollectionMessage.CollectionRequest)) {
@@ -102,11 +103,6 @@ public final class OperationClient {
     } else {
       whenRoom(start);
     }
-  }
-
-  /** Runs an action in a later step, after the actions and replies that are deferred already. */
-  void later(Runnable action) {
-    answers.add(action);
   }
 
   /** Replies in a later step, so that no callback runs before its call has returned. */
