@@ -30,6 +30,11 @@ import java.util.function.Function;
  * java.util.concurrent.CompletionException}. {@link #await} never wraps it. If your own callback
  * throws an unchecked exception, {@code await} of the derived future throws that exception.
  *
+ * <p><b>Overload.</b> A call beyond the capacity of the ring waits on its node for less than its
+ * timeout, or fails with {@code OVERLOADED} and has no effect. If you cancel the future or a stage
+ * derived from it, or its {@code orTimeout} expires, a call that has not begun does not begin. A
+ * call that has begun may still take effect.
+ *
  * <p><b>Results that must be closed</b>, such as a lease, a subscription or a node, are not left
  * behind. If a wait for such a result is interrupted or times out, or the future is cancelled, the
  * operation is withdrawn, a late result is closed, and further waits fail with {@code CLOSED}. This

@@ -14,6 +14,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
@@ -85,6 +86,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
     return context
         .calls()
         .ask(
+            Lane.LISTINGS,
             (stack, done) ->
                 MembersLayer.of(stack).list(stack, NodeMessage.DescribeNode.ALL, limit, done));
   }
@@ -105,7 +107,9 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   private KringleFuture<MemberList> listing(boolean isFirstPage, Duration limit) {
     return context
         .calls()
-        .ask((stack, done) -> MembersLayer.of(stack).listForPage(stack, isFirstPage, limit, done));
+        .ask(
+            Lane.LISTINGS,
+            (stack, done) -> MembersLayer.of(stack).listForPage(stack, isFirstPage, limit, done));
   }
 
   @Override
@@ -116,7 +120,8 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   private KringleFuture<ClientList> census(Duration limit) {
     return context
         .calls()
-        .ask((stack, done) -> MembersLayer.of(stack).listClients(stack, limit, done));
+        .ask(
+            Lane.LISTINGS, (stack, done) -> MembersLayer.of(stack).listClients(stack, limit, done));
   }
 
   @Override

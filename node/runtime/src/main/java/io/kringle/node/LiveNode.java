@@ -32,6 +32,7 @@ import io.kringle.node.spi.OperationTimers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.Capacity;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.tokens.InitialTokenImport;
 import io.kringle.node.tokens.LiveTokens;
@@ -239,6 +240,7 @@ public final class LiveNode implements Kringle {
   public KringleFuture<KeyLocation> locate(String key) {
     Arguments.key(key);
     return calls.ask(
+        Lane.of("locate"),
         (stack, done) ->
             stack
                 .records()

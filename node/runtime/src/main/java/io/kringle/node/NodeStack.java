@@ -27,6 +27,8 @@ import io.kringle.node.spi.Lifecycle;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.RequestLimits;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.node.tokens.TokenLookup;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
@@ -94,6 +96,7 @@ public final class NodeStack implements ProtocolStack {
   private final Lifecycle lifecycle;
   private final HealthCheck health;
   private final ClientGate gate;
+  private final CallWindows windows;
   private final RecentCredentials credentials = new RecentCredentials();
   private final UnreachableMembers unreachable;
   private GatewayCallers callers = new GatewayCallers();
@@ -142,6 +145,7 @@ public final class NodeStack implements ProtocolStack {
     ring.listen(unreachable);
     router = new Router(network, codec, ring, RouterConfig.DEFAULT, config.defence());
     world = router.enableRelay(new Relayed());
+    windows = new CallWindows(world, config.features().find(RequestLimits.class));
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
@@ -361,6 +365,11 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public RingView ring() {
     return ring;
+  }
+
+  @Override
+  public CallWindows windows() {
+    return windows;
   }
 
   @Override

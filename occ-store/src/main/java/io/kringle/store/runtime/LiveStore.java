@@ -28,9 +28,11 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.Edit;
 import io.kringle.replication.WatchTarget;
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -75,6 +78,11 @@ record LiveStore(
     implements KringleStore.Cached {
   static final String UPDATES = "an update function";
   private static final int PAGE = 500;
+
+  /**
+   * One window, so that writes of different kinds to one key are sent in the order of the calls.
+   */
+  private static final Lane WRITES = Lane.of("write");
 
   @Override
   public KringleStore onLoop() {
@@ -107,7 +115,10 @@ record LiveStore(
 
   private KringleFuture<WriteOutcome> send(String operation, Write write) {
     return calls.ask(
-        operation, (stack, done) -> values.apply(stack).put(write.guardedBy(token), done));
+        operation,
+        WRITES,
+        ApiFailures::of,
+        (stack, done) -> values.apply(stack).put(write.guardedBy(token), done));
   }
 
   @Override
@@ -262,16 +273,18 @@ record LiveStore(
   KringleFuture<UpdateResult<StoreEntry>> updateEntry(
       String key, Function<StoreEntry, Update<byte[]>> change) {
     Arguments.key(key);
-    UpdateFunction function = new UpdateFunction(change, new FailureDetails());
+    UpdateFunction function = new UpdateFunction(change, new FailureDetails(), new AtomicBoolean());
     UpdateOptions options = UpdateOptions.DEFAULT.guardedBy(token);
-    return calls
-        .<KeyValues.Updated>ask(
+    KringleFuture<KeyValues.Updated> call =
+        calls.ask(
             "update",
+            UpdateFunction.lane(),
             function.details()::exception,
             (stack, done) ->
-                values.apply(stack).update(key, function.on(updates, calls, stack), options, done))
-        .thenApply(
-            updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
+                values.apply(stack).update(key, function.on(updates, calls, stack), options, done));
+    Demand.whenCancelled(call, () -> function.isCancelled().set(true));
+    return call.thenApply(
+        updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
   }
 
   @Override
@@ -280,12 +293,15 @@ record LiveStore(
     return calls.validating(
         () -> {
           TransactionFunction.checkNotNested(calls);
-          return calls
-              .<TransactionBody.Committed<T>>ask(
+          KringleFuture<TransactionBody.Committed<T>> call =
+              calls.ask(
                   "transact",
+                  Lane.of("transact"),
                   runs::exception,
-                  (stack, done) -> values.apply(stack).transact(runs.on(transactions, stack), done))
-              .thenApply(TransactionBody.Committed::result);
+                  (stack, done) ->
+                      values.apply(stack).transact(runs.on(transactions, stack), done));
+          Demand.whenCancelled(call, runs::cancel);
+          return call.thenApply(TransactionBody.Committed::result);
         });
   }
 
@@ -324,6 +340,8 @@ record LiveStore(
     Write write = Write.increment(Arguments.key(key), delta, timeToLive).guardedBy(token);
     return calls.ask(
         "increment",
+        WRITES,
+        ApiFailures::of,
         (stack, done) -> {
           KeyValues store = values.apply(stack);
           store.put(write, result -> done.accept(result.then(outcome -> sum(key, delta, outcome))));

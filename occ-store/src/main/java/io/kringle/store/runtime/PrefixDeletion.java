@@ -1,6 +1,7 @@
 package io.kringle.store.runtime;
 
 import io.kringle.DeletedPage;
+import io.kringle.KeyPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
@@ -12,9 +13,13 @@ import io.kringle.StoreWrite;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
+import io.kringle.node.spi.admission.CallWindows;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the keys with a prefix, by listing a page and deleting it in a batch. The deletes go
@@ -27,6 +32,8 @@ final class PrefixDeletion {
   private final boolean allPages;
   private final CompletableFuture<DeletedPage> result = new CompletableFuture<>();
   private long deleted;
+  private volatile boolean isCancelled;
+  private volatile @Nullable KringleFuture<KeyPage> scan;
 
   private PrefixDeletion(KringleStore store, ScanOptions options, boolean allPages) {
     this.store = store;
@@ -37,7 +44,12 @@ final class PrefixDeletion {
   static KringleFuture<DeletedPage> start(
       KringleStore store, CallQueue calls, ScanOptions options, boolean allPages) {
     return calls.validating(
-        () -> calls.expose(new PrefixDeletion(store, options, allPages).start()));
+        () -> {
+          PrefixDeletion deletion = new PrefixDeletion(store, options, allPages);
+          KringleFuture<DeletedPage> result = calls.expose(deletion.start());
+          Demand.whenCancelled(result, deletion::cancel);
+          return result;
+        });
   }
 
   private CompletableFuture<DeletedPage> start() {
@@ -54,9 +66,13 @@ final class PrefixDeletion {
 
   /** Completes the result directly: a chain of one stage per page could overflow the stack. */
   private void deletePage(Optional<String> after) {
+    KringleFuture<KeyPage> listing = store.scanKeys(options.withAfter(after));
+    scan = listing;
+    if (isCancelled) {
+      cancel();
+    }
     var unused =
-        store
-            .scanKeys(options.withAfter(after))
+        listing
             .thenCompose(
                 page ->
                     store
@@ -64,9 +80,21 @@ final class PrefixDeletion {
                         .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
             .exceptionally(
                 thrown -> {
-                  fail(ApiFailures.of(thrown));
+                  fail(
+                      ApiFailures.cause(thrown) instanceof CancellationException
+                          ? ApiFailures.of(CallWindows.CANCELLED)
+                          : ApiFailures.of(thrown));
                   return null;
                 });
+  }
+
+  /** Stops before the next page is deleted. */
+  private void cancel() {
+    isCancelled = true;
+    KringleFuture<KeyPage> listing = scan;
+    if (listing != null) {
+      listing.toCompletableFuture().cancel(false);
+    }
   }
 
   private void pageEnded(List<KeyResult<WriteResult>> outcomes, Optional<String> next) {

@@ -8,6 +8,7 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.store.protocol.KeyValues;
 import io.kringle.store.protocol.TransactionBody;
 import java.util.List;
@@ -30,6 +31,8 @@ final class TransactionFunction<T> {
   /** The latest exception of the function, keyed by the failure that reports it. */
   private volatile Optional<Map.Entry<Failure, Throwable>> thrown = Optional.empty();
 
+  private volatile boolean isCancelled;
+
   TransactionFunction(Function<Transaction, T> function, CallQueue calls, long token) {
     this.function = Objects.requireNonNull(function, "the function is null");
     this.calls = calls;
@@ -44,6 +47,11 @@ final class TransactionFunction<T> {
     }
   }
 
+  /** Keeps the function from beginning again. */
+  void cancel() {
+    isCancelled = true;
+  }
+
   /** Returns the body for one instance of the node. */
   TransactionBody<T> on(Executor threads, ProtocolStack stack) {
     return (reader, done) ->
@@ -51,7 +59,9 @@ final class TransactionFunction<T> {
             () -> {
               LiveTransaction transaction =
                   new LiveTransaction(keys -> read(stack, reader, keys), token);
-              TransactionBody.Decision<T> decision = transaction.end(apply(transaction));
+              TransactionBody.Decision<T> decision =
+                  transaction.end(
+                      isCancelled ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
               calls.enter(stack, () -> done.accept(decision));
             });
   }

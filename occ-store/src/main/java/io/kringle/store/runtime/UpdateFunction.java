@@ -10,18 +10,31 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.spi.MediaType;
 import io.kringle.store.protocol.KeyValues;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
  * Runs the application's function for one update, and translates its exceptions.
  *
  * @param details receives the exception if the function throws
+ * @param isCancelled once set, the function does not begin again
  */
-record UpdateFunction(Function<StoreEntry, Update<byte[]>> change, FailureDetails details) {
+record UpdateFunction(
+    Function<StoreEntry, Update<byte[]>> change,
+    FailureDetails details,
+    AtomicBoolean isCancelled) {
+  private static final ThreadLocal<Boolean> IS_RUNNING = ThreadLocal.withInitial(() -> false);
+
+  /** An update within a function passes no window, whose places the outer updates may hold. */
+  static Lane lane() {
+    return IS_RUNNING.get() ? Lane.NONE : Lane.of("update");
+  }
+
   /** Tells an invalid value in an update from an exception of the application's function. */
   static final class InvalidValueException extends RuntimeException {
     InvalidValueException(RuntimeException cause) {
@@ -34,7 +47,10 @@ record UpdateFunction(Function<StoreEntry, Update<byte[]>> change, FailureDetail
     return (current, done) ->
         threads.execute(
             () -> {
-              Result<Update<Bytes>> made = resolve(current);
+              Result<Update<Bytes>> made =
+                  isCancelled.get()
+                      ? Result.failed(Failure.Kind.CLOSED, "was cancelled")
+                      : resolve(current);
               calls.enter(stack, () -> done.accept(made));
             });
   }
@@ -42,6 +58,7 @@ record UpdateFunction(Function<StoreEntry, Update<byte[]>> change, FailureDetail
   // Justification for the broad catch: the caller of the update gets the exception as a cause.
   @SuppressWarnings("IllegalCatch")
   private Result<Update<Bytes>> resolve(KeyValues.Entry current) {
+    IS_RUNNING.set(true);
     try {
       return Result.ok(checked(change.apply(current.toStoreEntry())).map(Bytes::of));
     } catch (InvalidValueException invalid) {
@@ -53,6 +70,8 @@ record UpdateFunction(Function<StoreEntry, Update<byte[]>> change, FailureDetail
     } catch (Throwable thrown) {
       details.setCause(thrown);
       return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
+    } finally {
+      IS_RUNNING.remove();
     }
   }
 

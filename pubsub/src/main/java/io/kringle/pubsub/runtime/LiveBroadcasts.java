@@ -6,11 +6,13 @@ import io.kringle.KringleBroadcasts;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.common.Bytes;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MemberOnly;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.pubsub.protocol.Broadcasts;
 import java.time.Duration;
 import java.util.List;
@@ -79,9 +81,14 @@ final class LiveBroadcasts implements KringleBroadcasts {
         () -> {
           Bytes bytes = Bytes.of(Arguments.bytes(payload));
           Arguments.timeout(timeout);
+          long begun = calls.nanos();
           return calls.ask(
               "broadcast",
-              (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
+              new Lane("broadcast", null, timeout, true),
+              ApiFailures::of,
+              (stack, done) ->
+                  TopicsLayer.broadcasts(stack)
+                      .broadcast(bytes, calls.timeLeft(begun, timeout), done));
         });
   }
 

@@ -19,9 +19,11 @@ import io.kringle.TopicStatus;
 import io.kringle.TopicSubscription;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicListing;
@@ -146,10 +148,14 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    long begun = calls.nanos();
     return calls
         .<Bytes>ask(
             "anycast",
-            (stack, done) -> TopicsLayer.topics(stack).anycast(topic, bytes, options, done))
+            anycasts(topic, options),
+            ApiFailures::of,
+            (stack, done) ->
+                TopicsLayer.topics(stack).anycast(topic, bytes, remaining(options, begun), done))
         .thenApply(Bytes::array);
   }
 
@@ -159,10 +165,23 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    long begun = calls.nanos();
     return calls.ask(
         "manycast",
+        anycasts(topic, options),
+        ApiFailures::of,
         (stack, done) ->
-            TopicsLayer.topics(stack).manycast(topic, bytes, acceptors, options, done));
+            TopicsLayer.topics(stack)
+                .manycast(topic, bytes, acceptors, remaining(options, begun), done));
+  }
+
+  /** Each topic has its own window, because its subscribers decide how fast it is served. */
+  private static Lane anycasts(String topic, AnycastOptions options) {
+    return new Lane("anycast " + topic, null, options.timeout(), true);
+  }
+
+  private AnycastOptions remaining(AnycastOptions options, long begun) {
+    return options.withTimeout(calls.timeLeft(begun, options.timeout()));
   }
 
   @Override

@@ -4,6 +4,9 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.node.spi.admission.Lane;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -206,35 +209,43 @@ public final class CallQueue {
     return expose(CompletableFuture.failedFuture(failure));
   }
 
-  /** Runs an operation in a step of the node. The operation reports its result to a callback. */
+  /**
+   * Runs an operation in a step of the node. The operation reports its result to a callback. It
+   * passes no window, so it must be local, or mostly wait, or have admission control of its own.
+   */
   public <T> KringleFuture<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return ask(request, limit, ApiFailures::of);
+    return ask(null, Lane.NONE, ApiFailures::of, request);
   }
 
-  /** Runs an operation, and records its duration in the metrics under the given name. */
+  /** Runs an operation when its window has room; see {@link CallWindows}. */
+  public <T> KringleFuture<T> ask(
+      Lane lane, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return ask(null, lane, ApiFailures::of, request);
+  }
+
+  /** Runs an operation in the window of its name, and records its duration under that name. */
   public <T> KringleFuture<T> ask(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return ask(operation, ApiFailures::of, request);
+    return ask(operation, Lane.of(operation), ApiFailures::of, request);
   }
 
-  /** Runs and times an operation; {@code exception} translates its failure. */
+  /** Runs an operation, and times it if it has a name; {@code exception} translates its failure. */
   public <T> KringleFuture<T> ask(
-      String operation,
+      @Nullable String operation,
+      Lane lane,
       Function<Failure, KringleException> exception,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return ask(timed(operation, request), limit, exception);
+    Demand demand = new Demand();
+    BiConsumer<ProtocolStack, Consumer<Result<T>>> paced = lane.pace(request, demand::isCancelled);
+    return ask(
+        operation == null ? paced : times.timed(operation, nanos, paced), limit, exception, demand);
   }
 
-  private <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> timed(
+  /** Runs and times the renewal or release of a lease, for which other calls leave room. */
+  public <T> KringleFuture<T> urgent(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    long begun = nanos.getAsLong();
-    return (stack, done) ->
-        request.accept(
-            stack,
-            result -> {
-              times.record(operation, result, nanos.getAsLong() - begun);
-              done.accept(result);
-            });
+    int max = (int) Math.min(Integer.MAX_VALUE, 2L * limit);
+    return ask(times.timed(operation, nanos, request), max, ApiFailures::of, new Demand());
   }
 
   /** Returns the timers of the operations. */
@@ -245,8 +256,9 @@ public final class CallQueue {
   private <T> KringleFuture<T> ask(
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
       int max,
-      Function<Failure, KringleException> exception) {
-    Call<T> call = new Call<>(request, exception);
+      Function<Failure, KringleException> exception,
+      Demand demand) {
+    Call<T> call = new Call<>(request, exception, demand);
     if (waiting.incrementAndGet() > max) {
       call.fail(
           KringleException.Kind.OVERLOADED,
@@ -263,15 +275,20 @@ public final class CallQueue {
 
   /** Evaluates a function in a step of the node. */
   public <T> KringleFuture<T> read(Function<ProtocolStack, T> request) {
-    return ask((stack, done) -> done.accept(Result.ok(request.apply(stack))));
+    return read(request, limit);
   }
 
   /** Like {@link #read}, but admitted above the limit. For health and metrics. */
   public <T> KringleFuture<T> probe(Function<ProtocolStack, T> request) {
+    return read(request, limit + RESERVE);
+  }
+
+  private <T> KringleFuture<T> read(Function<ProtocolStack, T> request, int max) {
     return ask(
         (stack, done) -> done.accept(Result.ok(request.apply(stack))),
-        limit + RESERVE,
-        ApiFailures::of);
+        max,
+        ApiFailures::of,
+        new Demand());
   }
 
   /**
@@ -279,13 +296,13 @@ public final class CallQueue {
    * nobody would try again; the caller must make at most a few such calls for each resource.
    */
   public <T> KringleFuture<T> cleanUp(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return ask(request, Integer.MAX_VALUE, ApiFailures::of);
+    return ask(request, Integer.MAX_VALUE, ApiFailures::of, new Demand());
   }
 
   /** Runs and times an operation that frees a resource. */
   public <T> KringleFuture<T> cleanUp(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return cleanUp(timed(operation, request));
+    return cleanUp(times.timed(operation, nanos, request));
   }
 
   /** Runs one batch of queued calls. The rest go into a later step, so other steps get a turn. */
@@ -321,6 +338,12 @@ public final class CallQueue {
   /** Returns the node's monotonic time in nanoseconds. */
   public long nanos() {
     return nanos.getAsLong();
+  }
+
+  /** Returns what remains of a timeout that began at the given time, but at least 1 ms. */
+  public Duration timeLeft(long begunNanos, Duration timeout) {
+    Duration left = timeout.minusMillis((nanos() - begunNanos) / 1_000_000);
+    return left.toMillis() < 1 ? Duration.ofMillis(1) : left;
   }
 
   /** Returns the maximum number of calls in flight. */
@@ -400,15 +423,18 @@ public final class CallQueue {
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
-    private final Demand demand = new Demand();
-    private final NodeFuture<T> future = new NodeFuture<>(waiter, demand);
+    private final Demand demand;
+    private final NodeFuture<T> future;
 
     /** The index in {@code entered}. */
     private int index = OVER;
 
     Call(
         BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
-        Function<Failure, KringleException> exception) {
+        Function<Failure, KringleException> exception,
+        Demand demand) {
+      this.demand = demand;
+      future = new NodeFuture<>(waiter, demand);
       this.request = request;
       this.exception = exception;
     }

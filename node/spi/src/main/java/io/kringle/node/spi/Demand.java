@@ -1,14 +1,18 @@
 package io.kringle.node.spi;
 
+import io.kringle.KringleFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals that a thread is blocked on the result of a call, or on a stage derived from it. A call
- * and its derived stages share one instance. Thread-safe.
+ * Signals that a thread is blocked on the result of a call, or on a stage derived from it, or that
+ * the caller has cancelled one of them. A call and its derived stages share one instance.
+ * Thread-safe.
  */
 public final class Demand {
   private volatile boolean isRaised;
   private volatile @Nullable Runnable listener;
+  private volatile boolean isCancelled;
+  private volatile @Nullable Runnable onCancel;
 
   /** The demand of the latest stage that this one was composed with, or that it follows. */
   private volatile @Nullable Demand next;
@@ -22,6 +26,29 @@ public final class Demand {
         action.run();
       }
     }
+  }
+
+  /** Signals the cancellation here and in all stages that this one waits for. */
+  void cancel() {
+    for (Demand each = this; each != null && !each.isCancelled; each = each.next) {
+      each.isCancelled = true;
+      Runnable action = each.onCancel;
+      if (action != null) {
+        action.run();
+      }
+    }
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /**
+   * Sets the only listener for the cancellation of a call that the application does not hold yet.
+   * It runs on the thread that cancels, and must not block.
+   */
+  public static void whenCancelled(KringleFuture<?> call, Runnable action) {
+    ((NodeFuture<?>) call).demand.onCancel = action;
   }
 
   /** Passes the demand on to another stage, now or when it is raised. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -154,12 +155,21 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
+    // A TimeoutException comes from orTimeout.
+    cancelCallIf(failure instanceof TimeoutException);
     return withdrawIf(super.completeExceptionally(failure));
   }
 
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
+    cancelCallIf(true);
     return withdrawIf(super.cancel(mayInterruptIfRunning));
+  }
+
+  private void cancelCallIf(boolean hasLeft) {
+    if (hasLeft && !isDone()) {
+      demand.cancel();
+    }
   }
 
   @Override

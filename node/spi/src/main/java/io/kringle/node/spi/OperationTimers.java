@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,6 +80,19 @@ public final class OperationTimers {
   /** Sets whether this node is a client, which keeps its operations for {@link #takeUnreported}. */
   public void setClient(boolean isClient) {
     own = isClient ? Origin.SELF : Origin.MEMBER;
+  }
+
+  /** Returns an operation that records the time from now until its result. */
+  <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> timed(
+      String name, LongSupplier nanos, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    long begun = nanos.getAsLong();
+    return (stack, done) ->
+        request.accept(
+            stack,
+            result -> {
+              record(name, result, nanos.getAsLong() - begun);
+              done.accept(result);
+            });
   }
 
   /** Records an operation of this node. */

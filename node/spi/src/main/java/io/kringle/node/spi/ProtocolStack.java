@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Role;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
@@ -38,6 +39,9 @@ public interface ProtocolStack extends Inbound {
 
   /** Returns the ring, as this node sees it. */
   RingView ring();
+
+  /** Returns the windows that pace the calls of the Java API. */
+  CallWindows windows();
 
   Routing routing();
 

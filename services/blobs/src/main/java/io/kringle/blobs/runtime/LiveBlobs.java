@@ -30,6 +30,7 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.ring.Peer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,6 +128,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
       BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
     Instant now = context.loopClock().now();
     return this.<BlobInfo>ask(
+            Lane.NONE,
             layer -> {
               if (!layer.isDialable()) {
                 upload.push();
@@ -253,7 +255,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
           "not all nodes of the ring could be listed: retry, or see 'kringle status'");
     }
     List<RingMember> members = list.members().stream().filter(filter).toList();
-    return ask(layer -> layer.remote().distribute(id, members));
+    return ask(Lane.NONE, layer -> layer.remote().distribute(id, members));
   }
 
   @Override
@@ -332,12 +334,12 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete) {
-    return ask(layer -> layer.tracker().announce(id, isComplete));
+    return ask(Lane.NONE, layer -> layer.tracker().announce(id, isComplete));
   }
 
   @Override
   public CompletionStage<Boolean> permitReading(Grant grant, BlobId id) {
-    return ask(layer -> layer.permitReading(grant, id));
+    return ask(Lane.NONE, layer -> layer.permitReading(grant, id));
   }
 
   /** Runs a request about a blob, after checking the form of its id or name. */
@@ -379,7 +381,13 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   }
 
   private <T> KringleFuture<T> ask(Function<BlobsLayer, Async<T>> request) {
-    return calls.ask((stack, done) -> request.apply(stack.layer(BlobsLayer.class)).start(done));
+    return ask(Lane.of(MANAGE), request);
+  }
+
+  /** Requests that wait for a transfer, or that a transfer waits for, have no window. */
+  private <T> KringleFuture<T> ask(Lane lane, Function<BlobsLayer, Async<T>> request) {
+    return calls.ask(
+        lane, (stack, done) -> request.apply(stack.layer(BlobsLayer.class)).start(done));
   }
 
   /**

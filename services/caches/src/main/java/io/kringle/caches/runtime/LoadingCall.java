@@ -14,6 +14,8 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.node.spi.admission.Lane;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,6 +76,8 @@ final class LoadingCall<T> {
     return cache
         .calls
         .<Loads.Loaded>ask(
+            // A loader must not wait behind calls that wait for its thread.
+            outer.isEmpty() ? new Lane("cache_load", key, null, false) : Lane.NONE,
             (stack, done) ->
                 stack
                     .layer(CachesLayer.class)
@@ -82,7 +86,7 @@ final class LoadingCall<T> {
                         key,
                         cache.retention,
                         cache.options.loadTimeout(),
-                        new Submitter(stack),
+                        new Submitter(stack, done),
                         done))
         .whenComplete((result, thrown) -> release(thrown != null))
         .exceptionallyCompose(
@@ -94,14 +98,17 @@ final class LoadingCall<T> {
   /** Passes the loads of this call to threads. Used on the event loop. */
   private final class Submitter implements Loads.Loader {
     private final ProtocolStack stack;
+    private final Consumer<?> call;
     private @Nullable Runnable queued;
 
-    Submitter(ProtocolStack stack) {
+    Submitter(ProtocolStack stack, Consumer<?> call) {
+      this.call = call;
       this.stack = stack;
     }
 
     @Override
     public void load(Consumer<Result<Optional<Bytes>>> done) {
+      CallWindows.leave(call);
       AtomicBoolean hasStarted = new AtomicBoolean();
       Runnable once =
           () -> {

@@ -9,6 +9,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.ring.Id;
@@ -68,7 +69,8 @@ final class OutgoingCall<A> {
                       + " kringle.handlers.request-bytes): "
                       + services.slots().describe(target.service())));
     }
-    KringleFuture<A> answered = services.calls().ask("ask", details::exception, this::send);
+    KringleFuture<A> answered =
+        services.calls().ask("ask", Lane.NONE, details::exception, this::send);
     if (services.inFlight().tryBegin()) {
       answered.whenComplete((value, failure) -> services.inFlight().end());
     }

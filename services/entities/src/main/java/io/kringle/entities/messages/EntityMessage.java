@@ -70,11 +70,20 @@ public sealed interface EntityMessage extends Message {
       Ranges.within("a timeout", timeoutMillis, 1, CallOptions.MAX_TIMEOUT.toMillis());
     }
 
+    /** Returns this attempt with an earlier predecessor. */
+    public Invoke following(long earlier) {
+      return new Invoke(
+          entity, command, session, sequence, earlier, oldest, mayRepeat, timeoutMillis);
+    }
+
     /** Returns the approximate size. */
     public int bytes() {
       return entity.bytes() + command.payload().size() + command.idempotencyKey().length();
     }
   }
+
+  /** Keeps a command from beginning, if it still waits. The response only ends the request. */
+  record Cancel(EntityId entity, long session, long sequence) implements EntityMessage {}
 
   /** The final result of a command, whichever attempt has caused it. */
   sealed interface Outcome extends EntityMessage {

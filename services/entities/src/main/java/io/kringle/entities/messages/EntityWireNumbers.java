@@ -23,6 +23,7 @@ public final class EntityWireNumbers {
         .addCarried(760, EntityMessage.Wake.class)
         .addCarried(761, EntityMessage.Notify.class)
         .addCarried(762, EntityMessage.Acknowledged.class)
+        .addCarried(779, EntityMessage.Cancel.class)
         .addCarried(770, EntityMetadata.class)
         .add(771, EntityMetadata.Session.class)
         .add(772, EntityMetadata.Receipt.class)
@@ -49,6 +50,9 @@ public final class EntityWireNumbers {
             list -> Requirement.name(list.type(), Role.ADMIN))
         // Any client may list the members that it can reach.
         .allowFromAllClients(EntityMessage.Locate.class)
+        .allowFromClients(
+            EntityMessage.Cancel.class,
+            cancel -> Requirement.name(cancel.entity().type(), Role.PUBLISH))
         .allowFromClients(
             EntityMessage.Invoke.class,
             invoke -> Requirement.name(invoke.entity().type(), Role.PUBLISH));

@@ -2,12 +2,16 @@ package io.kringle.entities.protocol;
 
 import io.kringle.common.Failure;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Cancel;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.node.spi.admission.Backlog;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entity while it is active on this node. The base class bounds its mailbox, which counts each
@@ -27,6 +31,9 @@ abstract class Activation {
   boolean isStopping;
   long cachedBytes;
 
+  /** Null while no command is unanswered. */
+  private @Nullable CommandQueue commands;
+
   private int messages;
   private long bytes;
 
@@ -37,7 +44,7 @@ abstract class Activation {
   }
 
   /** Handles a command, and calls {@code respond} exactly once. */
-  abstract void invoke(Invoke request, Consumer<Message> respond);
+  abstract void invoke(QueuedCommand command, Consumer<Message> respond);
 
   /** Ends the activation, and removes it from the table now or later. Called at most once. */
   abstract void stop();
@@ -54,6 +61,43 @@ abstract class Activation {
 
   final int messages() {
     return messages;
+  }
+
+  /** Passes a command on, unless the mailbox is full or the command would wait too long. */
+  final void admit(Invoke request, long now, Consumer<Message> respond) {
+    CommandQueue queue = commands == null ? new CommandQueue() : commands;
+    QueuedCommand command = queue.arrived(request, now);
+    int size = request.bytes();
+    Optional<Rejected> rejection =
+        queue.isTooLongFor(command)
+            ? overloaded(entity + " gets more commands than it can handle in time")
+            : reserve(size);
+    if (rejection.isPresent()) {
+      queue.rejected(command);
+      respond.accept(rejection.get());
+      return;
+    }
+    commands = queue;
+    queue.add(command);
+    invoke(
+        command,
+        response -> {
+          release(size);
+          queue.remove(command);
+          commands = queue.isEmpty() ? null : queue;
+          respond.accept(response);
+        });
+  }
+
+  final void cancel(Cancel request) {
+    if (commands != null) {
+      commands.cancel(request.session(), request.sequence());
+    }
+  }
+
+  /** Returns the estimate of the wait. Call it only while a command is unanswered. */
+  final Backlog backlog() {
+    return Objects.requireNonNull(commands).backlog;
   }
 
   /** Takes room in the mailbox for a request, or rejects it. */

@@ -28,6 +28,7 @@ final class ActorActivation extends Activation {
   private static final int MAX_SESSIONS = 64;
 
   private final Consumer<Runnable> inStep;
+  private final Scheduler scheduler;
   private final HostedType.Actor actor;
 
   /** Runs while a caller or the table waits for the actor. */
@@ -37,6 +38,7 @@ final class ActorActivation extends Activation {
   private final BoundedMap<Long, Long> last = BoundedMap.lru(MAX_SESSIONS);
 
   private final Set<Pending> pending = new LinkedHashSet<>(2);
+  private long answeredAt;
   private boolean hasHandledAny;
   private boolean hasStopped;
 
@@ -58,13 +60,16 @@ final class ActorActivation extends Activation {
       Consumer<Runnable> inStep) {
     super(table, entity, position);
     this.inStep = inStep;
+    this.scheduler = scheduler;
+    answeredAt = scheduler.now();
     CallWatch watch = type.watch();
     limit = new TimeLimit(scheduler, watch, command -> stopped(Optional.of(TimeLimit.EXCEEDED)));
     actor = type.spawn(entity.key(), watch, failure -> inStep.accept(() -> stopped(failure)));
   }
 
   @Override
-  void invoke(Invoke request, Consumer<Message> respond) {
+  void invoke(QueuedCommand command, Consumer<Message> respond) {
+    Invoke request = command.request;
     long delivered = last.getOrDefault(request.session(), 0L);
     if (!request.command().idempotencyKey().isEmpty()) {
       respond.accept(
@@ -83,13 +88,19 @@ final class ActorActivation extends Activation {
           actor.deliver(
               request.command(),
               Duration.ofMillis(request.timeoutMillis()),
-              outcome -> inStep.accept(() -> answered(call, outcome)));
+              command,
+              outcome -> inStep.accept(() -> answered(call, command, outcome)));
     }
   }
 
-  private void answered(Pending call, Outcome outcome) {
+  private void answered(Pending call, QueuedCommand command, Outcome outcome) {
     hasHandledAny = true;
     if (pending.remove(call)) {
+      if (!command.isSkipped()) {
+        long now = scheduler.now();
+        backlog().served(Math.min(now - answeredAt, now - command.since));
+        answeredAt = now;
+      }
       call.respond.accept(outcome);
     }
     if (pending.isEmpty() && !isStopping) {

@@ -7,7 +7,6 @@ import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.InDoubt;
-import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.node.spi.ApiFailures;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a durable entity in turns. A {@link Turn} handles all waiting work against the cached
+ * Runs a durable entity in turns. A {@link Turn} handles the waiting work against the cached
  * snapshot. Its result is committed by a write on the condition of the cached version, or, if
  * nothing changed, by a read that finds that version.
  *
@@ -81,7 +80,7 @@ final class DurableActivation extends Activation {
   }
 
   /** A command, with its deadline in milliseconds of the node's clock. */
-  private record Request(Invoke invoke, long deadline, Consumer<Message> respond) {}
+  private record Request(QueuedCommand command, long deadline, Consumer<Message> respond) {}
 
   DurableActivation(HostContext host, EntityId entity, Id position, HostedType.Durable type) {
     super(host.table(), entity, position);
@@ -92,8 +91,8 @@ final class DurableActivation extends Activation {
   }
 
   @Override
-  void invoke(Invoke request, Consumer<Message> respond) {
-    requests.add(new Request(request, millis() + request.timeoutMillis(), respond));
+  void invoke(QueuedCommand command, Consumer<Message> respond) {
+    requests.add(new Request(command, millis() + command.request.timeoutMillis(), respond));
     advance();
   }
 
@@ -161,8 +160,10 @@ final class DurableActivation extends Activation {
       return;
     }
     List<Turn.Call> calls = new ArrayList<>(requests.size());
-    requests.forEach(each -> calls.add(new Turn.Call(each.invoke, each.deadline + clockOffset)));
-    requestsInTurn = requests.size();
+    for (Request each : requests) {
+      each.command.limitWait(backlog());
+      calls.add(new Turn.Call(each.command, each.deadline + clockOffset));
+    }
     wakesInTurn = wakes.size();
     run(snapshot, new Turn.Input(acknowledgements, wakesInTurn > 0, mail, calls), List.of());
   }
@@ -233,6 +234,12 @@ final class DurableActivation extends Activation {
   private void commit(Turn.Input input, Turn.Output output) {
     if (phase == Phase.ENDED) {
       return;
+    }
+    requestsInTurn = output.responses().size();
+    long handled =
+        requests.stream().limit(requestsInTurn).filter(each -> !each.command.isSkipped()).count();
+    if (handled > 0) {
+      backlog().served((millis() - turnBegan) * 1_000_000 / handled);
     }
     if (output.needsWrite()) {
       phase = Phase.WRITING;

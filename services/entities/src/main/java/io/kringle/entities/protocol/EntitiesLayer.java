@@ -3,6 +3,7 @@ package io.kringle.entities.protocol;
 import io.kringle.common.Result;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Cancel;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
@@ -73,6 +74,7 @@ public final class EntitiesLayer implements Layer {
     on(Invoke.class, local::invoke);
     on(Notify.class, local::notified);
     on(Wake.class, local::wake);
+    on(Cancel.class, local::cancel);
     context.records().onAlarm(local::alarm);
     context
         .ring()
@@ -94,10 +96,11 @@ public final class EntitiesLayer implements Layer {
    * Sends a command, after this node's earlier commands to the entity.
    *
    * @param done runs exactly once
+   * @return an action that keeps the command from beginning, if it still waits
    */
-  public void send(
+  public Runnable send(
       EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
-    client.send(entity, command, timeout, done);
+    return client.send(entity, command, timeout, done);
   }
 
   private void serve(Maintenance maintenance) {

@@ -32,11 +32,12 @@ final class EntityClient {
     owners = new OwnerCache(ring);
   }
 
-  void send(EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
+  Runnable send(
+      EntityId entity, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     if (lastSequence == 0) {
       session = world.random().nextLong();
     }
-    queues
+    return queues
         .computeIfAbsent(entity, absent -> new SendQueue(this, entity, session))
         .add(++lastSequence, command, timeout, done);
   }

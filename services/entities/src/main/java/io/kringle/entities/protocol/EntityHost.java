@@ -5,6 +5,8 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Cancel;
+import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Notify;
@@ -51,8 +53,16 @@ final class EntityHost {
   void invoke(Invoke request, Consumer<Message> respond) {
     Activation activation = activate(request.entity(), false, respond);
     if (activation != null) {
-      activation.admit(request.bytes(), respond, once -> activation.invoke(request, once));
+      activation.admit(request, context.world().now(), respond);
     }
+  }
+
+  void cancel(Cancel request, Consumer<Message> respond) {
+    Activation activation = table.use(request.entity());
+    if (activation != null) {
+      activation.cancel(request);
+    }
+    respond.accept(Handled.NO_REPLY);
   }
 
   void notified(Notify request, Consumer<Message> respond) {

@@ -67,10 +67,12 @@ public sealed interface HostedType {
     /**
      * Adds a command to the mailbox.
      *
+     * @param queued is asked for an obstacle before the behavior gets the command
      * @param done runs at most once, on any thread, and not while the command is in the mailbox
      * @return tells whether the actor has taken the command from the mailbox
      */
-    BooleanSupplier deliver(Command command, Duration timeout, Consumer<Outcome> done);
+    BooleanSupplier deliver(
+        Command command, Duration timeout, QueuedCommand queued, Consumer<Outcome> done);
 
     /** Stops the actor after the commands in its mailbox. */
     void stop();

@@ -5,6 +5,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Cancel;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
@@ -14,6 +15,7 @@ import io.kringle.entities.messages.EntityMessage.Locate;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Owner;
 import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -76,6 +78,7 @@ final class SendQueue {
     int attempts;
     long sentAt;
     boolean isInDoubt;
+    boolean isCancelled;
     Timer expiry = Timer.NONE;
 
     Call(
@@ -99,13 +102,14 @@ final class SendQueue {
     this.session = session;
   }
 
-  void add(long sequence, Command command, Duration timeout, Consumer<Result<Handled>> done) {
+  /** Returns the action that cancels the call. */
+  Runnable add(long sequence, Command command, Duration timeout, Consumer<Result<Handled>> done) {
     if (calls.size() >= Activation.MAX_MESSAGES) {
       done.accept(
           Result.failed(
               Failure.Kind.OVERLOADED,
               entity + " has not answered " + calls.size() + " commands of this node"));
-      return;
+      return () -> {};
     }
     long previous = calls.isEmpty() ? 0 : calls.getLast().sequence;
     Call call = new Call(sequence, command, timeout, client.world.now(), done);
@@ -118,6 +122,18 @@ final class SendQueue {
       if (!isPaused) {
         locate();
       }
+    }
+    return () -> cancel(call);
+  }
+
+  /** The call stays in the queue while an attempt may be handled, which keeps the order. */
+  private void cancel(Call call) {
+    call.isCancelled = true;
+    if (call.destination != null) {
+      Cancel request = new Cancel(entity, session, call.sequence);
+      client.routing.ask(call.destination, request, AskOptions.within(left(call)), ignored -> {});
+    } else if (!call.isInDoubt && calls.contains(call)) {
+      end(call, Result.failed(CallWindows.CANCELLED));
     }
   }
 
@@ -228,6 +244,10 @@ final class SendQueue {
   }
 
   private void retry(Call call, String reason) {
+    if (call.isCancelled && !call.isInDoubt) {
+      end(call, Result.failed(CallWindows.CANCELLED));
+      return;
+    }
     if (calls.getFirst() == call) {
       obstacle = reason;
     }

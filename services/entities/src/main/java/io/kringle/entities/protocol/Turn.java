@@ -29,6 +29,9 @@ import java.util.function.LongSupplier;
  * shares nothing mutable with the node. Its responses are valid only once its result is committed.
  */
 final class Turn {
+  /** The time after which a turn begins no further command. */
+  private static final long MAX_MILLIS = 250;
+
   private static final long TIMER_RETRY_MILLIS = 5_000;
 
   /** Leaves room for timers and messages, however many idempotency keys the callers use. */
@@ -49,7 +52,11 @@ final class Turn {
   private final LongSupplier clock;
 
   /** A command, with its caller's deadline on the entity's clock. */
-  record Call(Invoke request, long deadline) {}
+  record Call(QueuedCommand queued, long deadline) {
+    Invoke request() {
+      return queued.request;
+    }
+  }
 
   /**
    * Messages from the outbox of another entity.
@@ -69,7 +76,8 @@ final class Turn {
       Map<EntityId, Long> acknowledgements, boolean isWoken, List<Mail> mail, List<Call> calls) {}
 
   /**
-   * The result of a turn, with the responses in the order of the input.
+   * The result of a turn, with the responses in the order of the input. Calls beyond the responses
+   * wait for the next turn.
    *
    * @param needsWrite if false, it suffices to check that the record is unchanged
    */
@@ -96,8 +104,7 @@ final class Turn {
     Optional<String> timerFailure = fireTimers();
     List<Acknowledged> acknowledgements = new ArrayList<>();
     input.mail().forEach(mail -> acknowledgements.add(receive(mail)));
-    List<EntityMessage> responses = new ArrayList<>(input.calls().size());
-    input.calls().forEach(call -> responses.add(respond(call)));
+    List<EntityMessage> responses = respond(input.calls());
     return new Output(
         draft.snapshot(),
         draft.bytes() + draft.state().map(Bytes::size).orElse(0),
@@ -163,6 +170,26 @@ final class Turn {
             failure -> Optional.of(Failed.of(failure)));
   }
 
+  /** Responds to the first calls. It ends in time for their callers, who wait for the commit. */
+  private List<EntityMessage> respond(List<Call> calls) {
+    List<EntityMessage> responses = new ArrayList<>(calls.size());
+    long end = clock.getAsLong() + MAX_MILLIS;
+    for (Call call : calls) {
+      if (obstacle(call).isEmpty()) {
+        if (!responses.isEmpty() && clock.getAsLong() >= end) {
+          break;
+        }
+        end = Math.min(end, call.deadline() - call.request().timeoutMillis() / 10);
+      }
+      responses.add(respond(call));
+    }
+    return responses;
+  }
+
+  private Optional<Failed> obstacle(Call call) {
+    return call.queued().obstacle(handler.watch().nanos());
+  }
+
   private EntityMessage respond(Call call) {
     Invoke request = call.request();
     ReceiptTable receipts = draft.receipts;
@@ -182,8 +209,10 @@ final class Turn {
                 .map(earlier -> repeat(call, earlier))
                 .orElseGet(() -> execute(call));
     // Even an outcome without an effect must be stored if a copy may still arrive, or that copy
-    // could take effect after the caller has learned that the command had none.
-    if (response instanceof Outcome && (request.mayRepeat() || ReceiptTable.isKeyed(request))) {
+    // could take effect after the caller has learned that the command had none. Likewise,
+    // a copy of a rejected command must not take effect after a command that has passed it.
+    if (response instanceof Outcome
+        && (request.mayRepeat() || ReceiptTable.isKeyed(request) || call.queued().hasPassed)) {
       draft.requireWrite();
     }
     return response;
@@ -199,6 +228,10 @@ final class Turn {
   }
 
   private EntityMessage execute(Call call) {
+    Optional<Failed> obstacle = obstacle(call);
+    if (obstacle.isPresent()) {
+      return record(call, obstacle.get(), Optional.empty());
+    }
     Command command = call.request().command();
     return handle(command.payload())
         .fold(

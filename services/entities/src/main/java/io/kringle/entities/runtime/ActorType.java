@@ -19,6 +19,7 @@ import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
+import io.kringle.entities.protocol.QueuedCommand;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -102,12 +103,14 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   /** A command on its way through the actor. */
   private static final class Pending {
     final Command command;
+    final QueuedCommand queued;
     private final Consumer<Outcome> done;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     volatile boolean isTaken;
     volatile boolean isExpired;
 
-    Pending(Command command, Consumer<Outcome> done) {
+    Pending(Command command, QueuedCommand queued, Consumer<Outcome> done) {
+      this.queued = queued;
       this.done = done;
       this.command = command;
     }
@@ -131,8 +134,9 @@ final class ActorType<C, R, M> implements HostedType.Actors {
     }
 
     @Override
-    public BooleanSupplier deliver(Command command, Duration timeout, Consumer<Outcome> done) {
-      Pending call = new Pending(command, done);
+    public BooleanSupplier deliver(
+        Command command, Duration timeout, QueuedCommand queued, Consumer<Outcome> done) {
+      Pending call = new Pending(command, queued, done);
       if (command.needsReply()) {
         ask(call, timeout);
       } else {
@@ -239,6 +243,11 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         TypedActorContext<Control> context, Control message, ReceiveTarget<M> target) {
       if (!(message instanceof Envelope envelope)) {
         return Behaviors.stopped();
+      }
+      Optional<Failed> obstacle = envelope.call().queued.obstacle(watch.nanos());
+      if (obstacle.isPresent()) {
+        envelope.call().end(obstacle.get());
+        return Behaviors.same();
       }
       envelope.call().isTaken = true;
       return watched(envelope.call().command.payload(), () -> receive(context, envelope, target));

@@ -31,6 +31,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadType;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
@@ -136,6 +137,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
     return context
         .calls()
         .<MemberList>ask(
+            Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
         .thenApply(LiveEntities::sum);
   }

@@ -14,11 +14,14 @@ import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.admission.InFlightRequests;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.json.ServiceErrors;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Takes commands from the application's threads to the node, within limits. Thread-safe. */
@@ -54,18 +57,25 @@ final class OutgoingCommands {
     }
     boolean isCounted = inFlight.tryBegin();
     Response response = new Response();
+    long begun = calls.nanos();
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
     KringleFuture<Optional<Bytes>> result =
         calls.ask(
             "entity",
+            new Lane(entity.type() + " entity", entity, timeout, true),
             response::exception,
-            (stack, done) ->
-                stack
-                    .layer(EntitiesLayer.class)
-                    .send(
-                        entity,
-                        command,
-                        timeout,
-                        outcome -> done.accept(outcome.then(response::reply))));
+            (stack, done) -> {
+              Runnable cancel =
+                  stack
+                      .layer(EntitiesLayer.class)
+                      .send(
+                          entity,
+                          command,
+                          calls.timeLeft(begun, timeout),
+                          outcome -> done.accept(outcome.then(response::reply)));
+              var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
+            });
+    Demand.whenCancelled(result, () -> cancelled.complete(null));
     var unused =
         result.whenComplete(
             (reply, failure) -> {

@@ -147,6 +147,28 @@ final class ActorEntitiesTest {
   }
 
   @Test
+  void cancelledOrExpiredCommandDoesNotReachTheActor() {
+    ref("left").ask("a").await();
+    KringleFuture<Void> blocked = ref("left").tell("block");
+    KringleFuture<Void> cancelled = ref("left").tell("cancelled");
+    KringleFuture<Void> expired =
+        ref("left").tell("expired", CallOptions.timeout(Duration.ofMillis(500)));
+    // Its response shows that the host has received all that the client sent before.
+    Runnable roundTrip = () -> ref("other").ask("a").await();
+    roundTrip.run();
+    cancelled.toCompletableFuture().cancel(false);
+    assertFails(Kind.TIMEOUT, expired);
+    roundTrip.run();
+    // Lets the timeout pass on the host too, where it began later.
+    KringleFuture<Void> later =
+        ref("left").tell("later", CallOptions.timeout(Duration.ofMillis(500)));
+    assertFails(Kind.TIMEOUT, later);
+    GATE.release();
+    blocked.await();
+    assertThat(ref("left").ask("b").await()).doesNotContain("cancelled", "expired");
+  }
+
+  @Test
   void replySurvivesTheEndOfItsActor() {
     for (int i = 0; i < 300; i++) {
       String last = i % 10 == 0 ? "crash" : "bye";

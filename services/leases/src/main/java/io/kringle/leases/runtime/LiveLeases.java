@@ -24,6 +24,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Message;
@@ -123,6 +124,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     long begun = calls.nanos();
     KringleFuture<T> future =
         calls.ask(
+            // A call that waits for a holder would keep its place in a window for that long.
+            spec.maxWait().isZero() ? Lane.of("lease_acquire") : Lane.NONE,
             (stack, done) -> {
               LocalLease local =
                   layer(stack)
@@ -247,7 +250,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     return calls.validating(
         () -> {
           LeaseFields.name("name", name);
-          return calls.ask(
+          return calls.urgent(
               timer,
               (stack, done) -> {
                 if (ring.isEmpty() || ring.get().equals(ringOf(stack))) {

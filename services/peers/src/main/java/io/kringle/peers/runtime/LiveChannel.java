@@ -7,9 +7,11 @@ import io.kringle.PeerChannel;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.peers.protocol.OutgoingChannel;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -43,6 +45,8 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
     Bytes copy = Bytes.of(payload.clone());
     return calls.ask(
         name,
+        Lane.NONE,
+        ApiFailures::of,
         inOwner(
             done ->
                 operation.accept(copy, result -> done.accept(result.map(b -> b.array().clone())))));

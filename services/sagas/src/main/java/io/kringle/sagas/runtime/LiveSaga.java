@@ -11,8 +11,10 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.messages.SagaMessage;
@@ -165,6 +167,9 @@ record LiveSaga<T>(
       String operation, BiConsumer<SagaClient, Consumer<Result<R>>> request) {
     SagaLimits.checkName("name", name);
     return calls.ask(
-        operation, (stack, done) -> request.accept(stack.layer(Sagas.class).client(), done));
+        operation,
+        Lane.of(operation, ServiceClient.TIMEOUT),
+        ApiFailures::of,
+        (stack, done) -> request.accept(stack.layer(Sagas.class).client(), done));
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.SagaDefinition;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.sagas.SagaListing;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.protocol.Sagas;
@@ -62,6 +63,7 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
     return context
         .calls()
         .<MemberList>ask(
+            Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.READ, prefixes, LIST_TIMEOUT, done))
         .thenApply(LiveSagas::names);
   }

@@ -19,8 +19,10 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.admission.ResourcePool;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
@@ -44,6 +46,8 @@ record LiveQueue<T>(
     PayloadType<T> types,
     List<ResourceRequest> resources)
     implements KringleQueue<T> {
+  private static final Lane ENQUEUES = Lane.of("enqueue", ServiceClient.TIMEOUT);
+  private static final Lane MANAGEMENT = Lane.of("queue_manage", ServiceClient.TIMEOUT);
 
   @Override
   public KringleQueue<T> needs(ResourceRequest... newNeeds) {
@@ -71,6 +75,8 @@ record LiveQueue<T>(
           checkName("queue", name);
           return calls.ask(
               "enqueue",
+              ENQUEUES,
+              ApiFailures::of,
               (stack, done) -> stack.layer(Tasks.class).enqueue(name, body, options, done));
         });
   }
@@ -95,7 +101,10 @@ record LiveQueue<T>(
             .toList();
     checkName("queue", name);
     return calls.ask(
-        "enqueue", (stack, done) -> stack.layer(Tasks.class).enqueueAll(name, encoded, done));
+        "enqueue",
+        ENQUEUES,
+        ApiFailures::of,
+        (stack, done) -> stack.layer(Tasks.class).enqueueAll(name, encoded, done));
   }
 
   private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
@@ -238,7 +247,10 @@ record LiveQueue<T>(
         () -> {
           checkName("queue", name);
           return calls.ask(
-              "queue_manage", (stack, done) -> operation.accept(stack.layer(Tasks.class), done));
+              "queue_manage",
+              MANAGEMENT,
+              ApiFailures::of,
+              (stack, done) -> operation.accept(stack.layer(Tasks.class), done));
         });
   }
 

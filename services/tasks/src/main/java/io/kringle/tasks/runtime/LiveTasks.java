@@ -11,6 +11,7 @@ import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListin
     return context
         .calls()
         .<MemberList>ask(
+            Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
         .thenCompose(this::statuses);
   }

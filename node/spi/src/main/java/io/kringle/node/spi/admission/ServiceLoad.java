@@ -17,26 +17,16 @@ final class ServiceLoad {
   private static final double DEFAULT_WAIT = Duration.ofMillis(20).toNanos();
 
   private static final double MIN_RETRY = Duration.ofMillis(1).toNanos();
-  private static final double FIRST_GUESS = Duration.ofMillis(5).toNanos();
   private static final long FIRST_TIMEOUT = Duration.ofSeconds(1).toNanos();
-  private static final int WEIGHT = 8;
 
-  /** The mean duration of a request; a guess until the first has finished. */
-  private double mean = FIRST_GUESS;
-
-  /** The mean deviation from {@link #mean}. */
-  private double deviation;
+  private final Backlog backlog = new Backlog();
 
   /** The waiting requests that need no resources, and so compete with no other service. */
   private final NavigableSet<QueuedRequest> line = QueuedRequest.newLine();
 
   private final AdaptiveLimit limit = new AdaptiveLimit();
 
-  /** Whether a request has timed out in the queue since the service was last idle. */
-  private boolean isOverloaded;
-
   private int threads;
-  private boolean isMeasured;
   private boolean isQueue;
   private List<ResourceRequest> needs = List.of();
   private int running;
@@ -48,9 +38,11 @@ final class ServiceLoad {
 
   void joined(List<ResourceRequest> newNeeds) {
     if (isIdle()) {
-      isOverloaded = false;
-      // One slow request of the past must not shorten the queue for the next burst.
-      isMeasured &= !newNeeds.isEmpty();
+      backlog.emptied();
+      if (newNeeds.isEmpty()) {
+        // One slow request of the past must not shorten the queue for the next burst.
+        backlog.forget();
+      }
     }
     needs = newNeeds;
     waiting++;
@@ -66,7 +58,7 @@ final class ServiceLoad {
   }
 
   void timedOut() {
-    isOverloaded = true;
+    backlog.timedOut();
   }
 
   boolean mayBegin(int maxThreads, long now) {
@@ -85,9 +77,7 @@ final class ServiceLoad {
 
   void ended(long took) {
     running--;
-    deviation = isMeasured ? deviation + (Math.abs(took - mean) - deviation) / WEIGHT : 0;
-    mean += (took - mean) / (isMeasured ? WEIGHT : 1);
-    isMeasured = true;
+    backlog.served(took);
   }
 
   AdaptiveLimit limit() {
@@ -122,8 +112,8 @@ final class ServiceLoad {
    */
   boolean isLineTooLong(long within) {
     return needs.isEmpty()
-        ? isOverloaded && lastWait() > slack(within) / 2
-        : waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
+        ? backlog.isTooLong(waiting, running, within)
+        : waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, backlog.mean());
   }
 
   /**
@@ -131,31 +121,27 @@ final class ServiceLoad {
    * and those to an idle service, are always tried, so that an outdated mean is corrected.
    */
   boolean isTooLate(long within, long callTimeout) {
-    return isMeasured && running > 0 && within < Math.min(mean, 0.9 * callTimeout);
+    return backlog.isMeasured()
+        && running > 0
+        && within < Math.min(backlog.mean(), 0.9 * callTimeout);
   }
 
   /** Returns the longest wait after which a request can still finish in time, with a margin. */
   long maxWait(long within) {
-    return (long) (slack(within) * 3 / 4);
-  }
-
-  /** Returns the part of a caller's time that even a slow run of the handler does not need. */
-  private double slack(long within) {
-    if (within == 0) {
-      return Double.POSITIVE_INFINITY;
-    }
-    return isMeasured ? Math.max(0, within - mean - 2 * deviation) : within;
+    return backlog.safeWait(within);
   }
 
   /** Returns the maximum wait behind this service: twice the expected time of a full queue. */
   long timeout() {
-    return isMeasured || running == 0 ? (long) (2 * Math.max(DEFAULT_WAIT, mean)) : FIRST_TIMEOUT;
+    return backlog.isMeasured() || running == 0
+        ? (long) (2 * Math.max(DEFAULT_WAIT, backlog.mean()))
+        : FIRST_TIMEOUT;
   }
 
   /** Returns at most half the time that the queue lasts, so retries arrive before it is empty. */
   Duration retryAfter(long within) {
     return Duration.ofNanos(
-        (long) Math.max(MIN_RETRY, Math.min(lastWait() / 2, slack(within) / 8)));
+        (long) Math.max(MIN_RETRY, Math.min(lastWait() / 2, backlog.slack(within) / 8)));
   }
 
   String describe() {
@@ -163,6 +149,6 @@ final class ServiceLoad {
   }
 
   private double lastWait() {
-    return waiting * mean / Math.max(1, running);
+    return backlog.expectedWait(waiting, running);
   }
 }

@@ -1,0 +1,235 @@
+package io.kringle.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.CacheOptions;
+import io.kringle.DetachedLease;
+import io.kringle.Kringle;
+import io.kringle.KringleException.Kind;
+import io.kringle.KringleFuture;
+import io.kringle.Lease;
+import io.kringle.Update;
+import io.kringle.node.spi.ApiFailures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Overloads a ring whose links carry a fixed number of messages per second, from a client. */
+class OverloadedRingTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TICK = Duration.ofMillis(20);
+
+  private static final Map<String, BiFunction<Kringle, Integer, KringleFuture<?>>> OPERATIONS =
+      new TreeMap<>(
+          Map.of(
+              "put", (node, i) -> node.store().put("key" + i, "value"),
+              "get", (node, i) -> node.store().get("key" + i),
+              "update", (node, i) -> node.store().update("key" + i, old -> Update.set(new byte[1])),
+              "transact", OverloadedRingTest::transact,
+              "cache",
+                  (node, i) ->
+                      node.caches()
+                          .cache("cache", String.class, CacheOptions.DEFAULT)
+                          .get("key" + i),
+              "lease status", (node, i) -> node.leases().status("lease" + i)));
+
+  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
+  private final Kringle client = ring.get(ring.joined(ring.addClient()), LIMIT);
+  private final List<Ended> ended = new ArrayList<>();
+  private int calls;
+
+  /** A call that has ended; {@code failure} is null after a success. */
+  private record Ended(Duration at, Duration took, Kind failure) {}
+
+  @AfterEach
+  void close() {
+    ring.close();
+  }
+
+  static List<String> operations() {
+    return List.copyOf(OPERATIONS.keySet());
+  }
+
+  private static KringleFuture<Void> transact(Kringle node, int number) {
+    return node.store()
+        .transact(
+            transaction -> {
+              transaction.put("from" + number, new byte[1]);
+              transaction.put("to" + number, new byte[1]);
+            });
+  }
+
+  private void limitLinks(int messagesPerSecond) {
+    ring.run(TIMEOUT);
+    ring.simulation().network().limit(messagesPerSecond, message -> 1);
+  }
+
+  private void call(IntFunction<KringleFuture<?>> operation) {
+    Duration begun = ring.now();
+    operation
+        .apply(calls++)
+        .whenComplete(
+            (value, thrown) ->
+                ended.add(
+                    new Ended(
+                        ring.now(),
+                        ring.now().minus(begun),
+                        thrown == null ? null : ApiFailures.of(thrown).kind())));
+  }
+
+  private Map<Kind, Long> failures() {
+    return ended.stream()
+        .filter(each -> each.failure() != null)
+        .collect(Collectors.groupingBy(Ended::failure, Collectors.counting()));
+  }
+
+  private int open() {
+    return calls - ended.size();
+  }
+
+  /** Returns the timely successes per second, and runs a task at each tick meanwhile. */
+  private double goodput(int seconds, Runnable load) {
+    int before = ended.size();
+    for (int tick = 0; tick < 50 * seconds; tick++) {
+      load.run();
+      ring.run(TICK);
+    }
+    return ended.stream()
+            .skip(before)
+            .filter(each -> each.failure() == null && each.took().compareTo(TIMEOUT) <= 0)
+            .count()
+        / (double) seconds;
+  }
+
+  private Runnable keepOpen(int count, IntFunction<KringleFuture<?>> operation) {
+    return () -> IntStream.range(open(), count).forEach(any -> call(operation));
+  }
+
+  @ParameterizedTest
+  @MethodSource("operations")
+  void tenTimesTheCapacityKeepsGoodputAndLeases(String name) {
+    IntFunction<KringleFuture<?>> operation = i -> OPERATIONS.get(name).apply(client, i);
+    Lease lease = ring.get(client.leases().acquire("held", Duration.ofSeconds(3), LIMIT), LIMIT);
+    limitLinks(200);
+    goodput(1, keepOpen(64, operation));
+    double capacity = goodput(3, keepOpen(64, operation));
+    Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
+
+    goodput(10, load);
+    Duration settled = ring.now();
+    double goodput = goodput(5, load);
+
+    assertThat(goodput).isGreaterThan(0.9 * capacity);
+    assertThat(lease.isValid()).isTrue();
+    assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
+    List<Duration> refusals =
+        ended.stream()
+            .filter(each -> each.failure() != null && each.at().compareTo(settled) > 0)
+            .map(Ended::took)
+            .sorted()
+            .toList();
+    assertThat(refusals.get(refusals.size() * 9 / 10)).isLessThanOrEqualTo(TICK);
+    ring.run(TIMEOUT);
+    assertThat(open()).isZero();
+    ring.get(operation.apply(-1), Duration.ofSeconds(1));
+  }
+
+  @Test
+  void aClientWithThousandsOfOpenCallsIsRefusedAndKeepsItsLeases() {
+    Duration ttl = Duration.ofSeconds(3);
+    Lease lease = ring.get(client.leases().acquire("held", ttl, LIMIT), LIMIT);
+    DetachedLease detached =
+        ring.get(client.leases().acquireDetached("other", "me", LIMIT, LIMIT), LIMIT);
+    limitLinks(800);
+    IntFunction<KringleFuture<?>> mixed =
+        i -> i % 2 == 0 ? client.store().put("key" + i, "value") : transact(client, i);
+
+    // More than kringle.max-calls.
+    keepOpen(17_000, mixed).run();
+    ring.get(client.leases().renew("other", detached.token()), ttl);
+    for (int second = 0; second < 8; second++) {
+      keepOpen(12_000, mixed).run();
+      ring.run(Duration.ofSeconds(1));
+    }
+    ring.run(TIMEOUT);
+
+    assertThat(open()).isZero();
+    assertThat(lease.isValid()).isTrue();
+    assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
+  }
+
+  @Test
+  void aBurstThatCanBeServedWithinItsTimeoutIsNotRefused() {
+    IntFunction<KringleFuture<?>> put = i -> client.store().put("key", "value");
+    limitLinks(1_000);
+    goodput(1, keepOpen(128, put));
+    double capacity = goodput(2, keepOpen(128, put));
+    ring.run(LIMIT);
+
+    keepOpen((int) (4 * capacity), put).run();
+    ring.run(TIMEOUT);
+
+    assertThat(open()).isZero();
+    assertThat(failures()).isEmpty();
+  }
+
+  @Test
+  void aCancelledUpdateDoesNotRunItsFunction() {
+    List<String> begun = new ArrayList<>();
+    Function<String, KringleFuture<?>> update =
+        name ->
+            client
+                .store()
+                .updateText(
+                    "key",
+                    old -> {
+                      begun.add(name);
+                      return Update.set(name);
+                    });
+    var unused = update.apply("first");
+    KringleFuture<?> cancelled = update.apply("cancelled");
+    KringleFuture<?> last = update.apply("last");
+    ring.run(Duration.ofMillis(1));
+
+    cancelled.toCompletableFuture().cancel(false);
+
+    ring.get(last, LIMIT);
+    assertThat(begun).containsExactly("first", "last");
+  }
+
+  @Test
+  void callsThatAreStuckAtOneLeaderDoNotHoldUpTheOthers() {
+    ring.run(TIMEOUT);
+    ring.partition(List.of(3), List.of(0));
+
+    keepOpen(1_500, i -> client.store().get("key" + i)).run();
+    ring.run(Duration.ofSeconds(3));
+
+    assertThat(ended.stream().filter(each -> each.failure() == null).count()).isGreaterThan(750);
+    assertThat(failures()).doesNotContainKey(Kind.OVERLOADED);
+  }
+
+  @Test
+  void theWindowGrowsUntilDistanceDoesNotLimitABurst() {
+    ring.run(TIMEOUT);
+    IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(100)));
+
+    keepOpen(4_000, i -> client.store().put("key" + i, "value")).run();
+    ring.run(TIMEOUT);
+
+    assertThat(open()).isZero();
+    assertThat(failures()).isEmpty();
+  }
+}

@@ -1,0 +1,238 @@
+package io.kringle.node.spi.admission;
+
+import io.kringle.common.Alarm;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Scheduler;
+import io.kringle.node.spi.RequestLimits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the excess of a node's calls on that node. Each kind of operation has a window of calls in
+ * progress ({@link WindowSize}), and a queue for the others ({@link Backlog}). So the queues in
+ * connections and on leaders stay short, which the renewals of leases share, and a call that is
+ * rejected or cancelled has cost the ring nothing. Used in steps of the node.
+ *
+ * <p>Invariants: each call either begins or is rejected, once. The calls of a window begin in the
+ * order of their arrival; with subjects, those of each subject do. The caller bounds their number.
+ */
+public final class CallWindows {
+  /** The failure of a call that was cancelled before it began. */
+  public static final Failure CANCELLED =
+      Failure.of(Failure.Kind.CLOSED, "the call was cancelled, and had no effect");
+
+  private static final Duration TIMEOUT_WITHOUT_STORE = Duration.ofSeconds(5);
+  private static final Duration SWEEP = Duration.ofMillis(50);
+
+  /** Idle windows are evicted at this number of windows. */
+  private static final int MAX_WINDOWS = 1_000;
+
+  private final Scheduler scheduler;
+  private final Duration defaultTimeout;
+  private final Map<String, Window> windows = new HashMap<>();
+
+  /** Creates the windows of one instance of a node. */
+  public CallWindows(Scheduler scheduler, Optional<RequestLimits> limits) {
+    this.scheduler = scheduler;
+    defaultTimeout = limits.map(RequestLimits::timeout).orElse(TIMEOUT_WITHOUT_STORE);
+  }
+
+  /**
+   * Begins an operation, now or in a later step, or rejects it with {@code OVERLOADED}.
+   *
+   * @param done runs exactly once
+   */
+  <T> void enter(
+      Lane lane,
+      BooleanSupplier isCancelled,
+      Consumer<Consumer<Result<T>>> operation,
+      Consumer<Result<T>> done) {
+    Window window = windows.get(lane.name());
+    if (window == null) {
+      if (windows.size() >= MAX_WINDOWS) {
+        windows.values().removeIf(Window::isIdle);
+      }
+      window = new Window(lane);
+      windows.put(lane.name(), window);
+    }
+    long within = (lane.timeout() == null ? defaultTimeout : lane.timeout()).toNanos();
+    window.enter(new Call<>(lane.subject(), scheduler.now(), within, isCancelled, operation, done));
+  }
+
+  /**
+   * Frees the place of the call with this callback, because it now waits for the application, and
+   * not for the ring.
+   */
+  public static void leave(Consumer<?> done) {
+    if (done instanceof Window.Place<?> place) {
+      place.leave(true);
+    }
+  }
+
+  private record Call<T>(
+      @Nullable Object subject,
+      long since,
+      long within,
+      BooleanSupplier isCancelled,
+      Consumer<Consumer<Result<T>>> operation,
+      Consumer<Result<T>> done) {}
+
+  /** The calls to one subject. */
+  private static final class Subject {
+    int waiting;
+    int running;
+  }
+
+  private final class Window {
+    private final WindowSize size;
+    private final Backlog backlog = new Backlog();
+    private final Deque<Call<?>> line = new ArrayDeque<>();
+    private final Map<Object, Subject> subjects = new HashMap<>();
+    private final Alarm advance = new Alarm(scheduler, this::advance);
+    private final Alarm sweep = new Alarm(scheduler, this::sweep);
+    private final Failure overloaded;
+
+    Window(Lane lane) {
+      size = new WindowSize(lane.awaitsHandler(), scheduler.now());
+      overloaded =
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              "this node makes more '%s' calls than the ring can serve in time; retry later"
+                  .formatted(lane.name()));
+    }
+
+    boolean isIdle() {
+      return size.running() == 0 && line.isEmpty() && subjects.isEmpty();
+    }
+
+    void enter(Call<?> call) {
+      Subject subject = subjects.get(call.subject());
+      if ((line.isEmpty() && !size.isFull()) || (subject != null && subject.waiting == 0)) {
+        begin(call);
+      } else if (backlog.isTooLong(line.size() + 1, size.running(), call.within())) {
+        call.done().accept(Result.failed(overloaded));
+      } else {
+        line.add(call);
+        count(call, 1, 0);
+        sweep.within(SWEEP);
+      }
+    }
+
+    /** Returns the number of running calls to the subject of a call; 0 if it has none. */
+    private int count(Call<?> call, int waiting, int running) {
+      if (call.subject() == null) {
+        return 0;
+      }
+      Subject subject = subjects.computeIfAbsent(call.subject(), absent -> new Subject());
+      subject.waiting += waiting;
+      subject.running += running;
+      if (subject.waiting + subject.running == 0) {
+        subjects.remove(call.subject());
+      }
+      return subject.running;
+    }
+
+    private <T> void begin(Call<T> call) {
+      call.operation().accept(new Place<>(call));
+    }
+
+    /** The callback of a call that has begun. */
+    private final class Place<T> implements Consumer<Result<T>> {
+      private final Call<T> call;
+
+      /** Null if the call shares the place of another, or has left. */
+      private WindowSize.@Nullable Start start;
+
+      Place(Call<T> call) {
+        this.call = call;
+        start = count(call, 0, 1) > 1 ? null : size.begin(scheduler.now());
+      }
+
+      void leave(boolean isOk) {
+        if (start != null) {
+          end(start, isOk);
+          start = null;
+        }
+      }
+
+      @Override
+      public void accept(Result<T> result) {
+        count(call, 0, -1);
+        leave(result.isOk());
+        call.done().accept(result);
+      }
+    }
+
+    private void end(WindowSize.Start start, boolean isOk) {
+      long now = scheduler.now();
+      size.end(start, isOk, now);
+      if (isOk) {
+        // Capped, because calls that have outlasted an election say nothing about the next.
+        backlog.served(Math.min(now - start.at(), 2 * size.target()));
+      }
+      if (line.isEmpty()) {
+        size.adjust(false, now);
+      } else {
+        advance.within(Duration.ZERO);
+      }
+    }
+
+    private void advance() {
+      size.adjust(!line.isEmpty(), scheduler.now());
+      while (!line.isEmpty() && !size.isFull()) {
+        Call<?> call = line.remove();
+        Failure obstacle = obstacle(call);
+        count(call, -1, 0);
+        if (obstacle == null) {
+          begin(call);
+        } else {
+          call.done().accept(Result.failed(obstacle));
+        }
+      }
+      if (line.isEmpty()) {
+        backlog.emptied();
+      }
+    }
+
+    /** Ends the calls that will not begin, wherever they are in the queue. */
+    private void sweep() {
+      List<Runnable> rejections = new ArrayList<>();
+      for (int left = line.size(); left > 0; left--) {
+        Call<?> call = line.remove();
+        Failure obstacle = obstacle(call);
+        if (obstacle == null) {
+          line.add(call);
+        } else {
+          count(call, -1, 0);
+          rejections.add(() -> call.done().accept(Result.failed(obstacle)));
+        }
+      }
+      rejections.forEach(Runnable::run);
+      advance();
+      if (!line.isEmpty()) {
+        sweep.within(SWEEP);
+      }
+    }
+
+    private @Nullable Failure obstacle(Call<?> call) {
+      if (call.isCancelled().getAsBoolean()) {
+        return CANCELLED;
+      }
+      if (scheduler.now() - call.since() < backlog.maxWait(call.within())) {
+        return null;
+      }
+      backlog.timedOut();
+      return overloaded;
+    }
+  }
+}

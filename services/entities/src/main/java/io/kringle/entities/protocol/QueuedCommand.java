@@ -1,0 +1,65 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMessage.Invoke;
+import io.kringle.node.spi.admission.Backlog;
+import io.kringle.node.spi.admission.CallWindows;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command in a mailbox. The handler's thread asks it last whether it may begin. Times are in
+ * nanoseconds of the node's clock.
+ */
+public final class QueuedCommand {
+  private static final Failed CANCELLED = Failed.of(CallWindows.CANCELLED);
+  private static final Failed OVERDUE =
+      new Failed(Failure.Kind.OVERLOADED, "the entity is too busy to handle the command in time");
+
+  final Invoke request;
+  final long since;
+
+  /** Whether it has passed a rejected command of its sender. */
+  final boolean hasPassed;
+
+  private volatile long latestStart;
+
+  /** Once set, it stays. */
+  private volatile @Nullable Failed obstacle;
+
+  QueuedCommand(Invoke request, boolean hasPassed, long since) {
+    this.request = request;
+    this.hasPassed = hasPassed;
+    this.since = since;
+  }
+
+  /** Returns the outcome of the command if it must not begin. Thread-safe. */
+  public Optional<Failed> obstacle(long now) {
+    if (obstacle == null && now - latestStart >= 0) {
+      obstacle = OVERDUE;
+    }
+    return Optional.ofNullable(obstacle);
+  }
+
+  long within() {
+    return TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
+  }
+
+  void limitWait(Backlog backlog) {
+    latestStart = since + backlog.maxWait(within());
+  }
+
+  void cancel() {
+    obstacle = CANCELLED;
+  }
+
+  boolean isSkipped() {
+    return obstacle != null;
+  }
+
+  boolean isOverdue() {
+    return OVERDUE.equals(obstacle);
+  }
+}
