@@ -366,7 +366,7 @@ final class WatchTest {
     assertThat(heldOf(300, others.get(0), leader)).isEqualTo(128);
     assertThat(heldOf(300, others.get(1), leader)).isEqualTo(64);
     cluster.run(WatchHub.HOLD);
-    assertThat(heldOf(300, others.get(1), leader)).isEqualTo(128);
+    assertThat(heldOf(300, others.get(1), leaderOf("k"))).isEqualTo(128);
   }
 
   /** Sends long polls for a prefix, and returns how many of them the leader holds. */
