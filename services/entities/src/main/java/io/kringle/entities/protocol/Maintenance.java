@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Failed;
@@ -33,8 +34,8 @@ import java.util.function.Consumer;
  * twice.
  */
 final class Maintenance {
-  /** Each request holds up to one record. Readers get half, so that they cannot stop a removal. */
-  static final int MAX_REQUESTS = 32;
+  /** Each request holds up to one record. Readers have their own limit, so they stop no removal. */
+  static final int MAX_REQUESTS = 16;
 
   private static final int MAX_CONFLICTS = 4;
 
@@ -44,7 +45,8 @@ final class Maintenance {
   /** Has an entity once for each removal in progress. */
   private final List<EntityId> changing = new ArrayList<>();
 
-  private int requests;
+  private final FairShare listings = new FairShare(MAX_REQUESTS, Integer.MAX_VALUE);
+  private final FairShare removals = new FairShare(MAX_REQUESTS, Integer.MAX_VALUE);
 
   Maintenance(HostContext host) {
     this.host = host;
@@ -60,7 +62,8 @@ final class Maintenance {
 
   void inspect(Inspect request, Consumer<Message> respond) {
     admit(
-        MAX_REQUESTS / 2,
+        listings,
+        request.entity().type(),
         respond,
         done -> read(request.entity(), done, stored -> done.accept(backlog(stored))));
   }
@@ -72,7 +75,8 @@ final class Maintenance {
 
   void list(ListEntities request, Consumer<Message> respond) {
     admit(
-        MAX_REQUESTS,
+        removals,
+        request.type(),
         respond,
         done ->
             records.list(
@@ -82,7 +86,8 @@ final class Maintenance {
   void remove(Removal request, Consumer<Message> respond) {
     EntityId entity = request.entity();
     admit(
-        MAX_REQUESTS,
+        removals,
+        entity.type(),
         respond,
         done -> {
           changing.add(entity);
@@ -97,18 +102,18 @@ final class Maintenance {
         });
   }
 
-  private void admit(int limit, Consumer<Message> respond, Consumer<Consumer<Message>> serve) {
-    if (requests >= limit) {
+  private static void admit(
+      FairShare share, String type, Consumer<Message> respond, Consumer<Consumer<Message>> serve) {
+    if (!share.tryTake(type, 0)) {
       respond.accept(
           new Failed(
               Failure.Kind.OVERLOADED,
-              "the node is inspecting or changing " + requests + " entities; retry"));
+              "the node is inspecting or changing too many entities; retry"));
       return;
     }
-    requests++;
     serve.accept(
         response -> {
-          requests--;
+          share.release(type, 0);
           respond.accept(response);
         });
   }

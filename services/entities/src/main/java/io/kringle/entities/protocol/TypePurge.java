@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /** Purges the entities of a type, page by page. It ends at the first failure. */
 final class TypePurge {
-  /** Fits beside the readers of a single owner. */
-  private static final int CONCURRENCY = Maintenance.MAX_REQUESTS / 2;
+  /** Half of one type's share at a single owner. */
+  private static final int CONCURRENCY = Maintenance.MAX_REQUESTS / 4;
 
   private final MaintenanceClient client;
   private final String type;

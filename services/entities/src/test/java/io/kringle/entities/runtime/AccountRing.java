@@ -74,7 +74,11 @@ abstract class AccountRing {
   }
 
   int owner(String key) {
-    Id position = new EntityId("account", key).position();
+    return owner(new EntityId("account", key));
+  }
+
+  int owner(EntityId entity) {
+    Id position = entity.position();
     return IntStream.range(0, 3)
         .boxed()
         .reduce((a, b) -> position.isCloserTo(id(a), id(b)) ? a : b)

@@ -13,6 +13,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.ScanOptions;
+import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.runtime.Accounts.Deposit;
 import io.kringle.entities.runtime.Accounts.Read;
 import io.kringle.entities.runtime.Accounts.Schedule;
@@ -177,6 +178,26 @@ final class MaintenanceTest extends AccountRing {
     assertThat(balance(0, "ann")).isOne();
     run(180);
     assertThat(get(ring.node(0).store().get("entity.relay/key-0")).version()).isZero();
+  }
+
+  @Test
+  void readersOfOneTypeStopNeitherOtherReadersNorAPurge() {
+    get(account(0, "ann").tell(new Deposit(1)));
+    KringleEntities local = ring.node(owner("ann")).entities();
+    String neighbour =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "key-" + i)
+            .filter(key -> owner(new EntityId("relay", key)) == owner("ann"))
+            .findFirst()
+            .orElseThrow();
+    List<KringleFuture<EntityBacklog>> flood =
+        IntStream.range(0, 40).mapToObj(i -> local.backlog(ACCOUNT, "ann")).toList();
+    KringleFuture<EntityBacklog> other = local.backlog("relay", neighbour);
+    KringleFuture<Boolean> purged = local.purge(ACCOUNT, "ann");
+
+    assertFails(Kind.OVERLOADED, flood.get(39));
+    assertThat(get(other).timers()).isEmpty();
+    assertThat(get(purged)).isTrue();
   }
 
   @Test
