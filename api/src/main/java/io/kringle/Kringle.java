@@ -20,10 +20,9 @@ import java.util.ServiceLoader;
  * return immediately, and deliver asynchronous results through a {@link KringleFuture}, which also
  * states how errors are reported.
  *
- * <p><b>Futures</b> complete on the node's event loop, or on the {@link
- * KringleBuilder#callbackExecutor} if one is configured. A callback on the event loop must not
- * block, because it would stall the whole node. A callback added to a stage that is already
- * complete runs immediately on the calling thread. Stages fail with a {@link KringleException}.
+ * <p><b>Futures</b> run their callbacks outside the node's event loop, unless you ask for it with
+ * {@link KringleFuture#onLoop}. A callback on the event loop must not block, because it would stall
+ * the whole node. Stages fail with a {@link KringleException}.
  *
  * <p>On an event loop, calling {@link KringleFuture#await} throws {@link IllegalStateException}.
  * Calling {@code join} or {@code get} on an incomplete future of a node, or on one derived from it,

@@ -216,11 +216,11 @@ public interface KringleBuilder {
   KringleBuilder environment(Map<String, String> variables);
 
   /**
-   * Sets the executor on which stages complete. By default, they complete on the node's event loop.
-   * Handlers always run on the node's own threads.
+   * Sets the executor for the callbacks of futures. By default, the node runs up to 1 024 of them
+   * at a time on threads of its own. Handlers always run on the node's own threads.
    *
    * <p>The node does not depend on the executor, whose threads may therefore wait for futures. A
-   * stage completes on a thread of the node instead if a thread waits for it and the executor is 50
+   * callback runs on a thread of the node instead if a thread waits for it and the executor is 50
    * ms behind, if the executor rejects it, or if the executor has started no callback for a second.
    * So do not rely on a single-threaded executor for mutual exclusion.
    */
@@ -255,8 +255,10 @@ public interface KringleBuilder {
    * }</pre>
    *
    * <p>The callback cannot wait for an operation, because operations start only when the node has
-   * joined: {@code await()} throws {@link IllegalStateException}. Subscribe to topics, join groups
-   * and open watches after {@link #startAndWait} has returned.
+   * joined: {@code await()} throws {@link IllegalStateException}. If the callback waits in another
+   * way, such as through {@code allOf}, its operations fail with {@code UNAVAILABLE} after {@code
+   * kringle.start-timeout}. Subscribe to topics, join groups and open watches after {@link
+   * #startAndWait} has returned.
    *
    * @param setup runs once on one of the node's threads, after the callbacks added earlier.
    *     Services and listeners are registered by the time it returns. If the callback throws, the

@@ -23,7 +23,7 @@ import java.util.Optional;
  * KringleBuilder builder = Kringle.builder().codec(plainText);
  * }</pre>
  *
- * <p>A codec must be thread-safe and must not block, because it may run on the event loop. All
+ * <p>A codec must be thread-safe. It runs on the event loop only as part of code that does. All
  * nodes that exchange objects need compatible codecs. An exception fails only the one operation.
  */
 public interface KringleCodec {

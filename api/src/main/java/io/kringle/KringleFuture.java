@@ -19,6 +19,13 @@ import java.util.function.Function;
  * }
  * }</pre>
  *
+ * <p><b>Callbacks</b>, such as the function of {@link #thenApply}, run on callback threads of the
+ * node or on the {@link KringleBuilder#callbackExecutor}, and may block. That includes the stages
+ * that depend on {@link #toCompletableFuture}, for example through {@code allOf}. Callbacks of
+ * different futures run concurrently and in no particular order. A callback that is added to a
+ * complete future runs immediately on the calling thread. A callback runs on the event loop only if
+ * it is added through {@link #onLoop}, or by code that already runs there.
+ *
  * <p><b>Errors.</b> A method that returns a future reports every error through the future, as a
  * {@link KringleException}. That includes an argument that is malformed, out of range or cannot be
  * serialized ({@code INVALID}) or is too large ({@code TOO_LARGE}). The only exception that such a
@@ -68,6 +75,21 @@ public interface KringleFuture<T> extends CompletionStage<T> {
    *     must be closed, the operation continues, and the future can be awaited again
    */
   T await(Duration timeout);
+
+  /**
+   * Returns a view of this future whose callbacks run on the thread that completes the operation,
+   * which saves a thread switch. That is the node's event loop, unless the result is an object that
+   * the {@linkplain KringleCodec codec} has read. Such a callback must not block, and should take
+   * microseconds: the node does nothing else meanwhile.
+   *
+   * <p>The view applies only to the callbacks that are added to it. The futures that they return
+   * are ordinary ones, so you can pass them on without passing on the event loop.
+   *
+   * <pre>{@code
+   * store.get("greeting").onLoop().thenAccept(entry -> reads.increment());
+   * }</pre>
+   */
+  KringleFuture<T> onLoop();
 
   @Override
   <U> KringleFuture<U> thenApply(Function<? super T, ? extends U> function);

@@ -62,7 +62,7 @@ public interface KringleMap<V> {
 
   /** Reads a value. The result is empty if the key has none. */
   default KringleFuture<Optional<V>> get(String key) {
-    return getEntry(key).thenApply(MapEntry::value);
+    return getEntry(key).onLoop().thenApply(MapEntry::value);
   }
 
   /** Reads a value with its version and expiry. */

@@ -341,6 +341,7 @@ public interface KringleStore {
               function.accept(tx);
               return true;
             })
+        .onLoop()
         .thenAccept(ignored -> {});
   }
 

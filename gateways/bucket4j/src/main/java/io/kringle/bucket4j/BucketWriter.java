@@ -75,7 +75,9 @@ final class BucketWriter {
     KringleFuture<Void> update(int number) {
       return records
           .update(key, this::decide)
+          .onLoop()
           .thenRun(() -> latest.orElseThrow().results().forEach(each -> each.confirm().run()))
+          .onLoop()
           .exceptionallyCompose(failure -> recover(failure, number));
     }
 

@@ -54,7 +54,7 @@ final class RequestQueues {
     Queued last = newest.get(key);
     if (last != null && !last.batch().hasStarted) {
       last.batch().calls.add(call);
-      return last.done().thenApply(done -> call.result());
+      return last.done().onLoop().thenApply(done -> call.result());
     }
     Batch batch = new Batch();
     batch.calls.add(call);
@@ -63,10 +63,14 @@ final class RequestQueues {
             batch,
             last == null
                 ? run(key, batch)
-                : last.done().handle((done, failure) -> batch).thenCompose(due -> run(key, due)));
+                : last.done()
+                    .onLoop()
+                    .handle((done, failure) -> batch)
+                    .onLoop()
+                    .thenCompose(due -> run(key, due)));
     newest.put(key, next);
-    var unused = next.done().whenComplete((done, failure) -> finish(key, next));
-    return next.done().thenApply(done -> call.result());
+    var unused = next.done().onLoop().whenComplete((done, failure) -> finish(key, next));
+    return next.done().onLoop().thenApply(done -> call.result());
   }
 
   private synchronized KringleFuture<Void> run(String key, Batch batch) {

@@ -139,6 +139,19 @@ final class NodeLifecycleTest {
   }
 
   @Test
+  void waitingThroughAllOfInAConstructorFails() {
+    assertThatThrownBy(() -> Applications.of(Gathering.class).run("--kringle.start-timeout=5s"))
+        .rootCause()
+        .hasMessageContainingAll("has been waiting", "KringleHandlers.afterJoin");
+  }
+
+  static final class Gathering {
+    Gathering(Kringle node) {
+      CompletableFuture.allOf(node.store().get("key").toCompletableFuture()).join();
+    }
+  }
+
+  @Test
   void aSubscriptionIsAwaitedAfterTheJoin() {
     try (ConfigurableApplicationContext context = Applications.of(Reader.class).run()) {
       context.getBean(Kringle.class).topics().publish("news", "fresh").await();

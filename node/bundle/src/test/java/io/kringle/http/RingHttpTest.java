@@ -189,6 +189,7 @@ final class RingHttpTest extends GatewayFixture {
       var unused =
           node.store()
               .get("any")
+              .onLoop()
               .thenRun(
                   () -> {
                     boolean isLoop = Thread.currentThread() != test;

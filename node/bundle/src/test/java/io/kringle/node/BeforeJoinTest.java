@@ -7,8 +7,11 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TopicMessage;
 import io.kringle.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,6 +48,43 @@ final class BeforeJoinTest {
       assertThat(Await.next(messages).sequence()).isEqualTo(1);
       Await.join(first.tasks().queue("q", String.class).enqueue("at "));
       assertThat(Await.next(tasks)).isEqualTo("at " + second.id());
+    }
+  }
+
+  @Test
+  void aWaitThatTheNodeCannotSeeEndsWithFailedOperationsAndKeepsTheWorkers()
+      throws InterruptedException {
+    BlockingQueue<String> tasks = new LinkedBlockingQueue<>();
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    try (Kringle node =
+        Kringle.builder()
+            .set("start-timeout", "5s")
+            .beforeJoin(
+                joining -> {
+                  joining.tasks().queue("q", String.class).work(tasks::add);
+                  calls.add(joining.store().put("key", "early").toCompletableFuture());
+                  calls.add(
+                      joining
+                          .leases()
+                          .tryAcquire("lease", Duration.ofMinutes(1))
+                          .toCompletableFuture());
+                  calls.add(
+                      CompletableFuture.supplyAsync(
+                          () -> joining.store().get("key").await(),
+                          task -> new Thread(task).start()));
+                  Await.join(
+                      CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                          .exceptionally(failure -> null));
+                })
+            .startAndWait()) {
+      assertThat(calls)
+          .allSatisfy(
+              call ->
+                  assertThatThrownBy(call::join)
+                      .hasMessageContainingAll("has been waiting", "after startAndWait()"));
+      assertThat(Await.join(node.store().get("key")).value()).isEmpty();
+      Await.join(node.tasks().queue("q", String.class).enqueue("task"));
+      assertThat(Await.next(tasks)).isEqualTo("task");
     }
   }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleService;
 import io.kringle.RecoveryConsent;
 import io.kringle.Registration;
 import io.kringle.StoreWatch;
+import io.kringle.WriteResult;
 import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -102,6 +105,39 @@ final class WaitingOnTheLoopTest {
     assertThat(thrown).isInstanceOf(CancellationException.class);
     assertThat(catchThrowable(() -> NODE.clock().sleep(Duration.ofMillis(-1))))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void blockedCallbacksDelayNeitherTheNodeNorOtherCallbacks() {
+    int count = 100;
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    AtomicInteger blocked = new AtomicInteger();
+    KringleService<byte[], byte[]> later = NODE.services().service("later");
+    later.handleAsync((request, call) -> response);
+    try {
+      CompletableFuture<?>[] callbacks = new CompletableFuture<?>[count];
+      for (int i = 0; i < count; i++) {
+        callbacks[i] =
+            CompletableFuture.allOf(
+                    later
+                        .call("k" + i, new byte[0], CallOptions.timeout(Await.LIMIT))
+                        .toCompletableFuture())
+                .thenRun(
+                    () -> {
+                      blocked.incrementAndGet();
+                      release.join();
+                    });
+      }
+      response.complete(new byte[0]);
+      Await.await().until(() -> blocked.get() == count);
+
+      assertThat(NODE.store().put("c", "1").thenApply(WriteResult::written).await()).isTrue();
+      release.complete(null);
+      Await.join(CompletableFuture.allOf(callbacks));
+    } finally {
+      release.complete(null);
+    }
   }
 
   @Test

@@ -218,11 +218,23 @@ final class SimulatedBlockingTest {
           events.add(catchThrowable(() -> node.clock().sleep(SECOND)).toString());
         };
     node.topics().onLoop().subscribe("news", waits::accept).await();
-    node.topics().publish("news", "x").thenAccept(waits).await();
+    node.topics().publish("news", "x").onLoop().thenAccept(waits).await();
     ring.run(SECOND);
     assertThat(events)
         .hasSize(4)
         .allMatch(text -> text.contains("IllegalStateException: cannot wait on the event loop"));
+  }
+
+  @Test
+  void aCallbackMayWait() {
+    node.describe()
+        .thenRun(
+            () -> {
+              node.clock().sleep(SECOND);
+              node.store().put("key", "value").await();
+            })
+        .await();
+    assertThat(node.store().get("key").await().text()).hasValue("value");
   }
 
   @Test

@@ -65,7 +65,7 @@ record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupServ
 
   @Override
   public KringleFuture<Void> write(RestorePlan plan, byte[] content) {
-    return calls.expose(write(plan, Optional.empty(), content).thenRun(() -> {}));
+    return calls.expose(write(plan, Optional.empty(), content).onLoop().thenRun(() -> {}));
   }
 
   @Override
@@ -83,7 +83,7 @@ record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupServ
   public KringleFuture<Void> finish(RestorePlan plan) {
     Objects.requireNonNull(plan, "plan");
     KringleFuture<Boolean> finished = ask((backups, done) -> backups.finish(plan, done));
-    return calls.expose(finished.thenRun(() -> {}));
+    return calls.expose(finished.onLoop().thenRun(() -> {}));
   }
 
   private <T> KringleFuture<T> ask(BiConsumer<Backups, Consumer<Result<T>>> operation) {

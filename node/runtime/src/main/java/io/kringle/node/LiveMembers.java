@@ -100,6 +100,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
             () -> {
               MemberPage.validate(after, limit);
               return listing(after.isEmpty(), limit(timeout))
+                  .onLoop()
                   .thenApply(ring -> ring.page(after, limit));
             });
   }

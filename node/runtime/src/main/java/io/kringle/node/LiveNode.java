@@ -143,6 +143,8 @@ public final class LiveNode implements Kringle {
     supervisor.ended().whenComplete((ended, failure) -> release(failure));
     return calls
         .expose(supervisor.start())
+        .onLoop()
+        .toCompletableFuture()
         .whenComplete(
             (joined, failure) -> {
               if (failure == null) {
@@ -168,6 +170,7 @@ public final class LiveNode implements Kringle {
   private CompletionStage<Kringle> abortStart(KringleException failure) {
     startFailure = Optional.of(failure);
     return stop()
+        .onLoop()
         .handle(
             (ended, ignored) -> {
               throw failure;
@@ -180,7 +183,7 @@ public final class LiveNode implements Kringle {
     Consumer<Kringle> beforeJoin = setup.getAndSet(null);
     if (beforeJoin != null) {
       try {
-        deferCalls(Thread.currentThread(), LiveNode::refuseWait, () -> beforeJoin.accept(this));
+        calls.defer(Thread.currentThread(), LiveNode::refuseWait, () -> beforeJoin.accept(this));
       } catch (Throwable thrown) {
         throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.reason(thrown), thrown);
       }
@@ -194,9 +197,9 @@ public final class LiveNode implements Kringle {
             + " service)");
   }
 
-  /** Runs a part of the setup, as described in {@link CallQueue#defer}. */
-  public void deferCalls(Thread caller, Runnable onWait, Runnable setupPart) {
-    calls.defer(caller, onWait, setupPart);
+  /** Returns the queue that holds back the calls of the setup; see {@link CallQueue#defer}. */
+  public CallQueue calls() {
+    return calls;
   }
 
   private static KringleException explain(Throwable failure) {
@@ -233,7 +236,10 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<NodeInfo> describe() {
-    return calls.read(stack -> MembersLayer.of(stack).describe(stack)).thenApply(NodeInfos::of);
+    return calls
+        .read(stack -> MembersLayer.of(stack).describe(stack))
+        .onLoop()
+        .thenApply(NodeInfos::of);
   }
 
   @Override
@@ -276,6 +282,7 @@ public final class LiveNode implements Kringle {
       long number = Long.parseUnsignedLong(arc, 16);
       return calls
           .<Recovery>ask((stack, done) -> stack.recover(number, consent, done))
+          .onLoop()
           .thenApply(NodeInfos::of);
     } catch (NumberFormatException noNumber) {
       return calls.failed(
@@ -304,20 +311,22 @@ public final class LiveNode implements Kringle {
                 Failure.Kind.INVALID,
                 "delete the collection",
                 (stack, done) -> stack.suspended().delete(id, done)));
-    return calls.expose(deleted.thenRun(() -> {}));
+    return calls.expose(deleted.onLoop().thenRun(() -> {}));
   }
 
   @Override
   public KringleFuture<Health> health() {
     return calls
-        .expose(platform.health(calls.probe(ProtocolStack::health)))
+        .expose(platform.health(calls.probe(ProtocolStack::health).onLoop().toCompletableFuture()))
+        .onLoop()
         .exceptionally(failure -> HealthCheck.dead(String.valueOf(failure.getMessage())));
   }
 
   @Override
   public KringleFuture<String> metrics() {
     platform.bindJvm(meters.registry());
-    return measure().thenApply(meters::scrape);
+    // The gauges of the application are its code.
+    return calls.applyOffLoop(measure(), meters::scrape);
   }
 
   /** Mirrors the meters in a registry until the node stops. Call it once, during the setup. */
@@ -372,7 +381,9 @@ public final class LiveNode implements Kringle {
           CompletableFuture<Void> drained = new CompletableFuture<>();
           return leaving
               .begin(forced, Arguments.timeout(within), drained)
+              .onLoop()
               .thenCompose(begun -> drained)
+              .onLoop()
               .thenCompose(left -> ended());
         });
   }
@@ -401,10 +412,10 @@ public final class LiveNode implements Kringle {
   public void close() {
     if (!stopped.isDone()) {
       calls.checkMayBlock();
-      CompletionStage<Void> stopping = stop().exceptionally(failure -> null);
+      KringleFuture<Void> stopping = stop().onLoop().exceptionally(failure -> null);
       // The stop waits for the handlers, so a handler cannot wait for the stop.
       if (!platform.isInHandler()) {
-        stopping.toCompletableFuture().join();
+        stopping.onLoop().toCompletableFuture().join();
       }
     }
   }

@@ -73,7 +73,9 @@ final class MoveOperation {
     deadline = now() + timeout.toNanos();
     node.leases()
         .acquireDetached(MoveService.LEASE, holder, LEASE_TTL, Duration.ZERO)
+        .onLoop()
         .thenCompose(lease -> move(lease.token(), changeId))
+        .onLoop()
         .whenComplete((moved, thrown) -> end(thrown));
     return this;
   }
@@ -97,6 +99,7 @@ final class MoveOperation {
   private void supervise(long token) {
     node.leases()
         .renew(MoveService.LEASE, token)
+        .onLoop()
         .whenComplete(
             (renewed, thrown) -> {
               if (thrown != null && ApiFailures.of(thrown).kind() == Kind.NOT_HELD) {
@@ -160,7 +163,9 @@ final class MoveOperation {
   private CompletionStage<MemberList> awaitHealth(long until, int timesInARow, int seen) {
     return node.members()
         .list()
+        .onLoop()
         .exceptionally(unreachable -> new MemberList(List.of(), List.of(), true))
+        .onLoop()
         .thenCompose(
             ring -> {
               if (state == State.LEAVING && !failure.isEmpty()) {

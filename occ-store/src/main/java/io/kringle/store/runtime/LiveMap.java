@@ -81,41 +81,43 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   @Override
   public KringleFuture<MapEntry<V>> getEntry(String key) {
-    return store.get(storeKey(key)).thenApply(this::entry);
+    return decoded(store.get(storeKey(key)), this::entry);
   }
 
   @Override
   public KringleFuture<MapEntry<V>> getStale(String key) {
-    return store.getStale(storeKey(key)).thenApply(this::entry);
+    return decoded(store.getStale(storeKey(key)), this::entry);
   }
 
   @Override
   public KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys) {
-    return store
-        .getAll(keys.stream().map(this::storeKey).toList())
-        .thenApply(results -> results(results, this::entry));
+    return decoded(
+        store.getAll(keys.stream().map(this::storeKey).toList()),
+        results -> results(results, this::entry));
   }
 
   @Override
   public KringleFuture<MapPage<V>> scan(ScanOptions options) {
-    return store
-        .scan(storeOptions(options))
-        .thenApply(
-            page ->
-                new MapPage<>(
-                    page.entries().stream().map(this::entry).toList(),
-                    page.next(),
-                    page.missing()));
+    return decoded(
+        store.scan(storeOptions(options)),
+        page ->
+            new MapPage<>(
+                page.entries().stream().map(this::entry).toList(), page.next(), page.missing()));
   }
 
   @Override
   public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
     return store
         .scanKeys(storeOptions(options))
+        .onLoop()
         .thenApply(
             page ->
                 new KeyPage(
                     page.keys().stream().map(this::mapKey).toList(), page.next(), page.missing()));
+  }
+
+  private <S, R> KringleFuture<R> decoded(KringleFuture<S> stored, Function<S, R> read) {
+    return store.calls().decode(stored, type, read);
   }
 
   private ScanOptions storeOptions(ScanOptions options) {
@@ -154,6 +156,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     return store
         .calls()
         .validating(() -> store.writeAll(values.entrySet().stream().map(this::write).toList()))
+        .onLoop()
         .thenApply(results -> results(results, Function.identity()));
   }
 
@@ -185,14 +188,14 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   public KringleFuture<UpdateResult<MapEntry<V>>> update(
       String key, Function<Optional<V>, Update<V>> change) {
     Objects.requireNonNull(change, "the change is null");
-    return store
-        .updateEntry(
+    return decoded(
+        store.updateEntry(
             storeKey(key),
             stored -> {
               Optional<Original<V>> previous = original(stored);
               return encode(previous, change.apply(previous.map(Original::value)));
-            })
-        .thenApply(result -> new UpdateResult<>(result.written(), entry(result.entry())));
+            }),
+        result -> new UpdateResult<>(result.written(), entry(result.entry())));
   }
 
   private Optional<Original<V>> original(StoreEntry stored) {

@@ -104,12 +104,14 @@ record LiveStore(
     Write write = Write.of(Arguments.key(key), new Edit.RaiseFence());
     return calls
         .validating(() -> guardedBy(newToken).send("raise_fence", write))
+        .onLoop()
         .thenAccept(outcome -> {});
   }
 
   @Override
   public KringleFuture<Void> removeFence(String key) {
     return send("remove_fence", Write.of(Arguments.key(key), new Edit.RemoveFence()))
+        .onLoop()
         .thenAccept(outcome -> {});
   }
 
@@ -126,6 +128,7 @@ record LiveStore(
     Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get", (stack, done) -> values.apply(stack).get(key, done))
+        .onLoop()
         .thenApply(KeyValues.Entry::toStoreEntry);
   }
 
@@ -135,6 +138,7 @@ record LiveStore(
     return calls
         .<KeyValues.Entry>ask(
             "get_stale", (stack, done) -> StoreLayer.store(stack).getStale(key, done))
+        .onLoop()
         .thenApply(KeyValues.Entry::toStoreEntry);
   }
 
@@ -146,6 +150,7 @@ record LiveStore(
   @Override
   public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
     return page(options, true)
+        .onLoop()
         .thenApply(
             found ->
                 new KeyPage(
@@ -179,7 +184,9 @@ record LiveStore(
   @Override
   public KringleFuture<Long> deleteByPrefix(String prefix) {
     ScanOptions options = ScanOptions.prefix(prefix).withLimit(ScanOptions.MAX_LIMIT);
-    return PrefixDeletion.start(this, calls, options, true).thenApply(DeletedPage::deleted);
+    return PrefixDeletion.start(this, calls, options, true)
+        .onLoop()
+        .thenApply(DeletedPage::deleted);
   }
 
   @Override
@@ -199,6 +206,7 @@ record LiveStore(
   private CompletionStage<Long> walk(
       Optional<String> after, String prefix, Consumer<StoreEntry> each, long before) {
     return scan(after, prefix, PAGE)
+        .onLoop()
         .thenComposeAsync(
             page -> {
               page.entries().forEach(each);
@@ -216,6 +224,7 @@ record LiveStore(
     return calls
         .<List<Result<KeyValues.Entry>>>ask(
             "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
+        .onLoop()
         .thenApply(
             found ->
                 IntStream.range(0, asked.size())
@@ -232,6 +241,7 @@ record LiveStore(
           return calls
               .<List<Result<WriteOutcome>>>ask(
                   "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
+              .onLoop()
               .thenApply(
                   outcomes ->
                       IntStream.range(0, asked.size())
@@ -283,8 +293,9 @@ record LiveStore(
             (stack, done) ->
                 values.apply(stack).update(key, function.on(updates, calls, stack), options, done));
     Demand.whenCancelled(call, () -> function.isCancelled().set(true));
-    return call.thenApply(
-        updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
+    return call.onLoop()
+        .thenApply(
+            updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
   }
 
   @Override
@@ -301,7 +312,7 @@ record LiveStore(
                   (stack, done) ->
                       values.apply(stack).transact(runs.on(transactions, stack), done));
           Demand.whenCancelled(call, runs::cancel);
-          return call.thenApply(TransactionBody.Committed::result);
+          return call.onLoop().thenApply(TransactionBody.Committed::result);
         });
   }
 
@@ -370,7 +381,7 @@ record LiveStore(
             Arguments.key(key),
             Objects.requireNonNull(condition, "the condition is null"),
             Objects.requireNonNull(timeToLive, "the time to live is null"));
-    return send("set_expiry", write).thenApply(outcome -> result(outcome, true));
+    return send("set_expiry", write).onLoop().thenApply(outcome -> result(outcome, true));
   }
 
   @Override
@@ -438,12 +449,13 @@ record LiveStore(
                   Optional.of(Bytes.of(Arguments.bytes(value))),
                   timeToLive,
                   contentType);
-          return send("put", write).thenApply(outcome -> result(outcome, true));
+          return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
         });
   }
 
   private KringleFuture<WriteResult> delete(String key, WriteCondition condition) {
     return send("delete", new Write(Arguments.key(key), condition, Optional.empty()))
+        .onLoop()
         .thenApply(outcome -> result(outcome, false));
   }
 

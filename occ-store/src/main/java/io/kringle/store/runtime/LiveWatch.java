@@ -68,6 +68,7 @@ final class LiveWatch implements StoreWatch {
   KringleFuture<Watch> open() {
     return calls
         .<Watch>ask("watch", Lane.NONE, ApiFailures::of, this::open)
+        .onLoop()
         .thenApply(this::opened);
   }
 
@@ -83,7 +84,9 @@ final class LiveWatch implements StoreWatch {
                   deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
                   open(stack, done);
                 })
+            .onLoop()
             .thenApply(this::opened)
+            .onLoop()
             .exceptionally(
                 failure -> {
                   LOG.warn("cannot resume watch '{}': {}", what.text(), failure.getMessage());
@@ -156,6 +159,7 @@ final class LiveWatch implements StoreWatch {
                   ending.close();
                   done.accept(Result.ok(true));
                 })
+            .onLoop()
             .thenApply(ended -> null);
   }
 

@@ -73,11 +73,14 @@ final class PrefixDeletion {
     }
     var unused =
         listing
+            .onLoop()
             .thenCompose(
                 page ->
                     store
                         .writeAll(page.keys().stream().map(StoreWrite::delete).toList())
+                        .onLoop()
                         .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
+            .onLoop()
             .exceptionally(
                 thrown -> {
                   fail(

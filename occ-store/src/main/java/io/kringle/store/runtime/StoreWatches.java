@@ -31,7 +31,7 @@ final class StoreWatches {
       Handlers handlers) {
     LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
     KringleFuture<StoreWatch> opening =
-        watch.open().thenRun(() -> open.add(watch)).thenApply(added -> watch);
+        watch.open().onLoop().thenRun(() -> open.add(watch)).onLoop().thenApply(added -> watch);
     return calls.own(opening, StoreWatch::close, watch::close);
   }
 

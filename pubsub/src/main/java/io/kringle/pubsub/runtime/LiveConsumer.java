@@ -58,11 +58,11 @@ abstract class LiveConsumer {
   abstract boolean commitsOnClose();
 
   final KringleFuture<Void> open() {
-    return connect().thenRun(() -> topics.consumers().add(this));
+    return connect().onLoop().thenRun(() -> topics.consumers().add(this));
   }
 
   private KringleFuture<Void> connect() {
-    return calls.<Connection>ask("subscribe", this::connect).thenAccept(this::connected);
+    return calls.<Connection>ask("subscribe", this::connect).onLoop().thenAccept(this::connected);
   }
 
   private void connected(Connection connection) {
@@ -75,6 +75,7 @@ abstract class LiveConsumer {
   /** Connects on a new stack. This may take a while, because the node must find its ring first. */
   final void reopen() {
     connect()
+        .onLoop()
         .whenComplete(
             (connected, failure) -> {
               if (failure != null) {
@@ -113,6 +114,7 @@ abstract class LiveConsumer {
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
             .<Boolean>cleanUp((stack, done) -> ending.close(() -> done.accept(Result.ok(true))))
+            .onLoop()
             .thenApply(ended -> null);
   }
 

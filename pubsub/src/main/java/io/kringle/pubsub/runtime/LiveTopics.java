@@ -69,7 +69,8 @@ record LiveTopics(
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
     LiveSubscription subscription = new LiveSubscription(this, topic, handler, options);
-    KringleFuture<TopicSubscription> opening = subscription.open().thenApply(open -> subscription);
+    KringleFuture<TopicSubscription> opening =
+        subscription.open().onLoop().thenApply(open -> subscription);
     return calls.own(opening, TopicSubscription::close);
   }
 
@@ -81,7 +82,8 @@ record LiveTopics(
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
     LiveMembership membership = new LiveMembership(this, topic, group, handler, options);
-    KringleFuture<GroupMembership> opening = membership.open().thenApply(open -> membership);
+    KringleFuture<GroupMembership> opening =
+        membership.open().onLoop().thenApply(open -> membership);
     return calls.own(opening, GroupMembership::close, membership::close);
   }
 
@@ -125,6 +127,7 @@ record LiveTopics(
     return calls
         .<List<TopicOperations.Event>>ask(
             "topic_manage", (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
+        .onLoop()
         .thenApply(found -> found.stream().map(LiveConsumer::message).toList());
   }
 
@@ -156,6 +159,7 @@ record LiveTopics(
             ApiFailures::of,
             (stack, done) ->
                 TopicsLayer.topics(stack).anycast(topic, bytes, remaining(options, begun), done))
+        .onLoop()
         .thenApply(Bytes::array);
   }
 

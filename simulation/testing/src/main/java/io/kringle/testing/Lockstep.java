@@ -69,6 +69,21 @@ final class Lockstep implements Waiter {
     }
   }
 
+  /**
+   * Like {@link #start}, for the callbacks of a future. Those of a node that has ended run on the
+   * calling thread, because that node has no threads any more.
+   */
+  void startCallback(HandlerOwner node, Runnable code) {
+    if (!node.isUp() || !isUsable()) {
+      code.run();
+    } else if (running != null) {
+      // Unlike a timer of the node, this event outlives a stop, so the future always completes.
+      simulation.at(Duration.ZERO, () -> startCallback(node, code));
+    } else {
+      start(node, "a callback of a future", false, code);
+    }
+  }
+
   private HandlerThread idleThread() {
     HandlerThread thread = idle.poll();
     if (thread == null) {
@@ -173,13 +188,19 @@ final class Lockstep implements Waiter {
     return running != null && running.thread() == Thread.currentThread() ? running : null;
   }
 
+  /** Returns whether the current thread runs an event of the simulation, or a handler on a loop. */
+  boolean isOnLoop() {
+    HandlerCall call = current();
+    return call == null ? advancing || running != null : call.isOnLoop();
+  }
+
   @Override
   public void checkMayBlock() {
     HandlerCall call = current();
     if (call == null && Thread.currentThread() instanceof HandlerThread && stall != null) {
       throw new HandlerCall.NodeDown();
     }
-    if (call == null ? advancing || running != null : call.isOnLoop()) {
+    if (isOnLoop()) {
       throw new IllegalStateException(
           "cannot wait on the event loop of a simulated node, because that would freeze the node:"
               + " use thenCompose instead, or wait in a handler that does not run on the loop");

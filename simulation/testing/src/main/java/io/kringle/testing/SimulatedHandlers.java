@@ -3,6 +3,8 @@ package io.kringle.testing;
 import io.kringle.node.HandlerFailureLog;
 import io.kringle.node.InlineHandlers;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.Completer;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.Handlers;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -51,6 +53,21 @@ final class SimulatedHandlers implements Handlers {
   /** Returns the executor of clock tasks, which continue while the node stops. */
   Executor clockTasks() {
     return through(new Lane(1, () -> true), "a task scheduled on KringleClock");
+  }
+
+  /** Returns the threads of callbacks, for which a stopping node does not wait. */
+  Completer callbacks() {
+    return new Completer() {
+      @Override
+      public void complete(Runnable completion, Demand demand) {
+        lockstep.startCallback(node, completion);
+      }
+
+      @Override
+      public boolean isOnLoop() {
+        return lockstep.isOnLoop();
+      }
+    };
   }
 
   @Override

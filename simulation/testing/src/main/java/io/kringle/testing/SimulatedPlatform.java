@@ -42,7 +42,7 @@ final class SimulatedPlatform implements Platform {
 
   @Override
   public Completer callbacks() {
-    return Completer.DIRECT;
+    return handlers.callbacks();
   }
 
   @Override

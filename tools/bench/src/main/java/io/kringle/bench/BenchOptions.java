@@ -1,5 +1,6 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ final class BenchOptions {
     }
     options.values.putAll(overrides);
     System.out.println(Machine.describe());
+    System.out.println(Load.CALLBACKS);
     return options;
   }
 

@@ -190,7 +190,7 @@ final class BenchRing implements AutoCloseable {
   static Measured drive(
       Kringle node, int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
       throws InterruptedException {
-    CompletionStage<?> onLoop = node.describe();
+    CompletionStage<?> onLoop = node.describe().onLoop();
     return Load.closedLoop(inFlight, length, onLoop::thenRun, operation).requireSuccess();
   }
 

@@ -154,7 +154,9 @@ public final class CacheBenchmark {
     return node.tasks()
         .queue(TaskBenchmark.QUEUE, byte[].class)
         .enqueue(Load.stamped())
+        .onLoop()
         .thenCompose(task -> node.leases().acquire("lease-" + number, TTL, TTL))
+        .onLoop()
         .thenCompose(Lease::release);
   }
 
@@ -179,7 +181,7 @@ public final class CacheBenchmark {
         return loads.getAndSet(0) + " " + last;
       }
       for (int i = 0; i < CALLERS_PER_NODE; i++) {
-        callers.add(cache.get(line, loader).thenApply(value -> System.nanoTime()));
+        callers.add(cache.get(line, loader).onLoop().thenApply(value -> System.nanoTime()));
       }
       return "started";
     };

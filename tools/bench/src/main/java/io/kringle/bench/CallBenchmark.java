@@ -106,6 +106,7 @@ public final class CallBenchmark {
         number ->
             service
                 .call(keys.get(number % KEYS), "", BUSY_CALL)
+                .onLoop()
                 .whenComplete(
                     (response, failure) ->
                         errors.addAndGet(failure == null || isRefusal(failure) ? 0 : 1));

@@ -126,7 +126,7 @@ public final class LeaseBenchmark {
     holder.ask("hold " + prefix + " 1");
     KringleFuture<Lease> waiter = leases.acquire(prefix + 0, TTL, WAIT);
     awaitWaiter(prefix + 0);
-    KringleFuture<Long> granted = waiter.thenApply(lease -> System.nanoTime());
+    KringleFuture<Long> granted = waiter.onLoop().thenApply(lease -> System.nanoTime());
     long released = Long.parseLong(holder.ask("release"));
     long nanos = granted.await() - released;
     waiter.await().release().await();
@@ -201,7 +201,11 @@ public final class LeaseBenchmark {
     List<KringleFuture<Long>> grants =
         IntStream.range(0, NAMES)
             .mapToObj(
-                i -> leases.acquire("doomed-" + i, TTL, WAIT).thenApply(lease -> System.nanoTime()))
+                i ->
+                    leases
+                        .acquire("doomed-" + i, TTL, WAIT)
+                        .onLoop()
+                        .thenApply(lease -> System.nanoTime()))
             .toList();
     awaitWaiter("doomed-" + (NAMES - 1));
     long killed = System.nanoTime();

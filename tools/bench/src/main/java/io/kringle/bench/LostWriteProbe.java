@@ -43,6 +43,7 @@ final class LostWriteProbe {
     byte[] value = Load.stamped();
     store
         .put(key, value)
+        .onLoop()
         .whenComplete(
             (result, failure) -> {
               if (failure != null) {
@@ -64,6 +65,7 @@ final class LostWriteProbe {
   private void read() {
     store
         .get(key)
+        .onLoop()
         .whenComplete(
             (entry, failure) -> {
               if (failure != null) {

@@ -185,7 +185,10 @@ public final class StoreBenchmark {
 
   /** Reads a record and replaces it if its version is unchanged. */
   private CompletionStage<?> update(String key) {
-    return store.get(key).thenCompose(read -> store.putIfVersion(key, value, read.version()));
+    return store
+        .get(key)
+        .onLoop()
+        .thenCompose(read -> store.putIfVersion(key, value, read.version()));
   }
 
   private String nextKey() {

@@ -159,7 +159,7 @@ public final class TaskBenchmark {
   }
 
   private CompletionStage<?> enqueue() {
-    return queue.enqueue(Load.stamped()).thenAccept(task -> last = task.id());
+    return queue.enqueue(Load.stamped()).onLoop().thenAccept(task -> last = task.id());
   }
 
   private CompletionStage<?> publish() {

@@ -65,7 +65,7 @@ public final class TransactionBenchmark {
 
     @Override
     public CompletionStage<byte[]> get(String key) {
-      return store.get(key).thenApply(entry -> entry.value().orElseThrow());
+      return store.get(key).onLoop().thenApply(entry -> entry.value().orElseThrow());
     }
 
     @Override

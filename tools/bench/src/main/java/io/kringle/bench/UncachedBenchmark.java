@@ -1,6 +1,7 @@
 package io.kringle.bench;
 
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
@@ -104,11 +105,13 @@ final class UncachedBenchmark {
   /** Tries twice, so that one timeout does not end a run of several minutes. */
   private CompletionStage<?> insert(String key) {
     return put(key)
+        .onLoop()
         .thenRun(() -> {})
+        .onLoop()
         .exceptionallyCompose(
             failure -> {
               repeatedInserts.incrementAndGet();
-              return put(key).thenRun(() -> {});
+              return put(key).onLoop().thenRun(() -> {});
             });
   }
 
@@ -136,7 +139,7 @@ final class UncachedBenchmark {
     return put(randomKey());
   }
 
-  private CompletionStage<?> put(String key) {
+  private KringleFuture<?> put(String key) {
     return client.store().put(key, DiskBenchmark.randomValue(VALUE_BYTES));
   }
 
@@ -193,7 +196,7 @@ final class UncachedBenchmark {
   private void run(int first, Supplier<CompletionStage<?>> operation, List<Measured> results)
       throws IOException, InterruptedException {
     if (first == probes.size()) {
-      CompletionStage<?> onLoop = client.describe();
+      CompletionStage<?> onLoop = client.describe().onLoop();
       results.add(
           Load.closedLoop(
               options.number("in-flight"), options.millis("millis"), onLoop::thenRun, operation));

@@ -1,6 +1,6 @@
 package io.kringle.grpc.runtime;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.kringle.spi.InternalThread;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -17,10 +17,14 @@ final class MeshLoop implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(MeshLoop.class);
 
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          new ThreadFactoryBuilder().setNameFormat("kringle-mesh").setDaemon(true).build(),
-          new ThreadPoolExecutor.DiscardPolicy());
+      new ScheduledThreadPoolExecutor(1, LoopThread::new, new ThreadPoolExecutor.DiscardPolicy());
+
+  private static final class LoopThread extends Thread implements InternalThread {
+    LoopThread(Runnable task) {
+      super(task, "kringle-mesh");
+      setDaemon(true);
+    }
+  }
 
   @Override
   public void execute(Runnable task) {

@@ -1,6 +1,7 @@
 package io.kringle.http.server;
 
 import io.kringle.common.io.ClientNetwork;
+import io.kringle.spi.InternalThread;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -16,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -43,6 +45,13 @@ public final class HttpServer {
   private final AtomicBoolean isStopRequested = new AtomicBoolean();
   private volatile boolean isStopping;
 
+  /** Keeps the callbacks of the routes on the node's event loop, in the order of the results. */
+  private static final class ServerThread extends FastThreadLocalThread implements InternalThread {
+    ServerThread(Runnable task, String name) {
+      super(task, name);
+    }
+  }
+
   private HttpServer(RequestHandler handler, ConnectionLimits limits, Optional<Tls> tls) {
     this.handler = handler;
     this.limits = limits;
@@ -50,7 +59,13 @@ public final class HttpServer {
     memory = new ResponseMemory(limits.responseBytes());
     connections = new ConnectionTable<>(limits.connections());
     int count = Math.max(1, Math.min(MAX_THREADS, NettyRuntime.availableProcessors() / 2));
-    DefaultThreadFactory factory = new DefaultThreadFactory("kringle-http", true);
+    DefaultThreadFactory factory =
+        new DefaultThreadFactory("kringle-http", true) {
+          @Override
+          protected Thread newThread(Runnable task, String name) {
+            return new ServerThread(task, name);
+          }
+        };
     threads =
         Epoll.isAvailable()
             ? new EpollEventLoopGroup(count, factory)

@@ -51,13 +51,15 @@ final class Failures {
 
   /** Notes whether the operation finds the ring unavailable, even if nobody waits for it. */
   <T> KringleFuture<T> watch(KringleFuture<T> operation) {
-    return operation.whenComplete(
-        (result, thrown) -> {
-          Kind kind = thrown == null ? null : of(thrown).kind();
-          if (kind == Kind.UNAVAILABLE || kind == Kind.OUTCOME_UNKNOWN) {
-            outageEndNanos.set(System.nanoTime() + OUTAGE_MEMORY.toNanos());
-          }
-        });
+    return operation
+        .onLoop()
+        .whenComplete(
+            (result, thrown) -> {
+              Kind kind = thrown == null ? null : of(thrown).kind();
+              if (kind == Kind.UNAVAILABLE || kind == Kind.OUTCOME_UNKNOWN) {
+                outageEndNanos.set(System.nanoTime() + OUTAGE_MEMORY.toNanos());
+              }
+            });
   }
 
   /** Waits for an operation that may safely go on in the background; briefly during an outage. */

@@ -1,11 +1,12 @@
 package io.kringle.node.process;
 
+import io.kringle.spi.InternalThread;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
 
 /** The thread of a node's event loop, which must never block on a future. */
-final class EventLoopThread extends FastThreadLocalThread {
+final class EventLoopThread extends FastThreadLocalThread implements InternalThread {
   private EventLoopThread(Runnable task, String name) {
     super(task, name);
   }
@@ -30,8 +31,7 @@ final class EventLoopThread extends FastThreadLocalThread {
           "cannot wait on the event loop "
               + loop.getName()
               + ", because that would freeze the node: use thenCompose instead of await, join or"
-              + " get, or move the callback to another thread with thenApplyAsync or"
-              + " KringleBuilder.callbackExecutor");
+              + " get, or register the callback without onLoop()");
     }
   }
 }

@@ -1,12 +1,10 @@
 package io.kringle.node.process;
 
-import io.kringle.DurationText;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleCodec;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.Registration;
 import io.kringle.node.LiveNode;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.NodeSettings;
@@ -15,7 +13,6 @@ import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements {@link KringleBuilder} for nodes in this process. */
 public final class NodeBuilder implements KringleBuilder {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
 
   /** Settings that any other source overrides. */
   private static final Map<String, String> DEFAULTS = Map.of("listen", "127.0.0.1:0", "http", "");
@@ -159,10 +153,13 @@ public final class NodeBuilder implements KringleBuilder {
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin) {
     try {
-      LiveNode node = new LiveNode(config, new ProcessPlatform(config, callbacks), payloadTypes);
+      ProcessPlatform platform = new ProcessPlatform(config, callbacks);
+      LiveNode node = new LiveNode(config, platform, payloadTypes);
+      SetupWatchdog watchdog =
+          new SetupWatchdog(node.calls(), platform.loopClock(), config.startTimeout());
       CompletionStage<Kringle> started =
-          node.begin(warningIfSlow(beforeJoin, config.startTimeout()));
-      keepJvmAlive(node.ended());
+          node.begin(same -> watchdog.watch(() -> beforeJoin.accept(same)));
+      keepJvmAlive(node.ended().onLoop().toCompletableFuture());
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
           .own(
@@ -174,30 +171,6 @@ public final class NodeBuilder implements KringleBuilder {
     } catch (KringleException refused) {
       return failed(refused);
     }
-  }
-
-  /**
-   * The node cannot refuse a wait that goes through another thread or a future of another class. It
-   * cannot end the setup either, which may just be slow, as in a large Spring application.
-   */
-  private static Consumer<Kringle> warningIfSlow(Consumer<Kringle> setup, Duration limit) {
-    return node -> {
-      Registration warning = node.clock().after(limit, () -> warnOfSlowSetup(limit));
-      try {
-        setup.accept(node);
-      } finally {
-        warning.close();
-      }
-    };
-  }
-
-  private static void warnOfSlowSetup(Duration limit) {
-    LOG.warn(
-        "the node cannot join its ring yet, because beforeJoin or the initialization of Spring"
-            + " beans is still running after {}. If that code waits for an operation, for example"
-            + " through allOf or another thread, it waits forever: make the call after"
-            + " startAndWait(), or in KringleHandlers.afterJoin",
-        DurationText.of(limit));
   }
 
   private static KringleFuture<Kringle> failed(KringleException failure) {

@@ -42,7 +42,8 @@ public final class PreparedNode implements AutoCloseable {
 
   private void pause(Kringle node) {
     ((LiveNode) node)
-        .deferCalls(
+        .calls()
+        .defer(
             owner,
             onWait,
             () -> {

@@ -61,22 +61,16 @@ final class ProcessPlatform implements Platform {
   private final LifecycleLog lifecycle;
   private final JvmMeters jvm = new JvmMeters();
 
-  /**
-   * Creates a platform. Without an {@code application} executor, stages complete on the event loop.
-   */
+  /** Creates a platform; {@code application} is the executor for callbacks, if there is one. */
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
     lifecycle = new LifecycleLog(config);
-    callbacks =
-        application
-            .<Completer>map(
-                given -> new ExecutorCompleter(given, threads, StopTimers::after, System::nanoTime))
-            .orElse((completion, demand) -> runtime.watch().callback(completion));
     int max =
         HandlerThreads.areVirtual()
             ? config.handlers().virtualThreads()
             : config.handlers().threads();
     Handlers onLoop = new InlineHandlers(this::runOnLoop, failures);
+    callbacks = new CallbackThreads(application, threads, onLoop, runtime.watch()::callback);
     pool = new HandlerPool(max, threads, new LoopAlarm(), onLoop);
     clock = new LoopClock(pool.concurrent("a task scheduled on KringleClock", 1));
     instances = new ProcessNodeFactory(config, runtime);

@@ -58,7 +58,7 @@ public final class InitialTokenImport {
             (stored, failure) -> {
               if (failure == null) {
                 deleteFile();
-              } else if (!node.ended().toCompletableFuture().isDone()) {
+              } else if (!node.ended().onLoop().toCompletableFuture().isDone()) {
                 node.clock().after(RETRY_DELAY, this::attempt);
               }
               return null;

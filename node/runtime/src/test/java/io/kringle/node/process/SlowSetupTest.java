@@ -24,13 +24,13 @@ final class SlowSetupTest {
             warning.complete(line.getFormattedMessage());
           }
         };
-    Logger logger = (Logger) LoggerFactory.getLogger(NodeBuilder.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(SetupWatchdog.class);
     appender.start();
     logger.addAppender(appender);
     KringleFuture<Kringle> started =
         Kringle.builder().set("start-timeout", "200ms").beforeJoin(node -> warning.join()).start();
     try {
-      assertThat(Await.join(warning)).contains("after 200ms", "after startAndWait()");
+      assertThat(Await.join(warning)).contains("waiting for 200ms", "after startAndWait()");
     } finally {
       warning.complete("");
       logger.detachAppender(appender);

@@ -9,9 +9,9 @@ import io.kringle.node.spi.admission.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +20,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * or is closed first. That failure is {@code CLOSED} only if the call has not entered the node, and
  * otherwise {@code OUTCOME_UNKNOWN}. Calls beyond the limit fail immediately.
  */
-public final class CallQueue {
+public final class CallQueue extends FutureFactory {
   private static final int BATCH = 256;
 
   /** Extra capacity beyond the limit, for health and metrics calls. */
@@ -39,7 +38,6 @@ public final class CallQueue {
 
   private final int limit;
   private final Executor loop;
-  private final Completer callbacks;
   private final Waiter waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
@@ -75,7 +73,7 @@ public final class CallQueue {
    *
    * @param limit the maximum number of calls in flight
    * @param loop runs tasks between the steps of the node
-   * @param callbacks completes the stages
+   * @param callbacks chooses the threads of the callbacks
    * @param waiter decides whether and how a thread waits for a stage
    */
   public CallQueue(
@@ -85,9 +83,9 @@ public final class CallQueue {
       Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
+    super(callbacks);
     this.limit = limit;
     this.loop = loop;
-    this.callbacks = callbacks;
     this.waiter = new SetupGuard(waiter);
     this.nanos = nanos;
     this.times = times;
@@ -111,9 +109,9 @@ public final class CallQueue {
     }
   }
 
-  /** Returns an incomplete stage for a method of the Java API. */
-  <T> NodeFuture<T> newFuture() {
-    return new NodeFuture<>(waiter);
+  @Override
+  Waiter waiter() {
+    return waiter;
   }
 
   /** Throws {@link IllegalStateException} if the current thread must not wait for a stage. */
@@ -167,46 +165,28 @@ public final class CallQueue {
     }
   }
 
+  /** Returns the thread that runs the application's setup, while it does. */
+  public Optional<Thread> setupThread() {
+    return Optional.ofNullable(deferring);
+  }
+
+  /** Fails the calls that wait for the end of the setup, except those that nobody would repeat. */
+  public void failHeld(String reason) {
+    for (Queue<Pending> held : List.of(deferred, arriving)) {
+      for (Pending each : List.copyOf(held)) {
+        if (each instanceof Call<?> call && !call.isKept && held.remove(call)) {
+          call.fail(KringleException.Kind.UNAVAILABLE, reason);
+        }
+      }
+    }
+  }
+
   private void submit(Pending call) {
     arriving.add(call);
     expect();
     if (closed) {
       failArriving();
     }
-  }
-
-  /** Returns a stage for a method of the Java API, with the outcome of another stage. */
-  public <T> KringleFuture<T> expose(CompletionStage<T> source) {
-    return this.<T>newFuture().follow(source);
-  }
-
-  /** Like {@link #expose}, for a result that must be closed; see {@link NodeFuture#own}. */
-  public <T> KringleFuture<T> own(CompletionStage<T> source, Consumer<? super T> release) {
-    return own(source, release, () -> {});
-  }
-
-  /** Like {@link #own(CompletionStage, Consumer)}, for an operation that can end early. */
-  public <T> KringleFuture<T> own(
-      CompletionStage<T> source, Consumer<? super T> release, Runnable withdraw) {
-    return this.<T>newFuture().own(source, release, withdraw);
-  }
-
-  /**
-   * Runs a method of the Java API that validates its arguments on the caller's thread. An {@link
-   * IllegalArgumentException} becomes a future that fails with {@code INVALID}, as {@link
-   * KringleFuture} promises.
-   */
-  public <T> KringleFuture<T> validating(Supplier<KringleFuture<T>> method) {
-    try {
-      return method.get();
-    } catch (IllegalArgumentException invalid) {
-      return failed(ApiFailures.invalid(invalid));
-    }
-  }
-
-  /** Returns a failed future for a method of the Java API. */
-  public <T> KringleFuture<T> failed(KringleException failure) {
-    return expose(CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -259,18 +239,19 @@ public final class CallQueue {
       Function<Failure, KringleException> exception,
       Demand demand) {
     Call<T> call = new Call<>(request, exception, demand);
+    call.isKept = max == Integer.MAX_VALUE;
     if (waiting.incrementAndGet() > max) {
       call.fail(
           KringleException.Kind.OVERLOADED,
           max + " calls are already in flight (kringle.max-calls)");
-      return call.future;
+      return forApi(call.future);
     }
     if (Thread.currentThread() == deferring) {
       deferred.add(call);
     } else {
       submit(call);
     }
-    return call.future;
+    return forApi(call.future);
   }
 
   /** Evaluates a function in a step of the node. */
@@ -292,8 +273,9 @@ public final class CallQueue {
   }
 
   /**
-   * Like {@link #ask}, for an operation that frees a resource. The limit does not apply, since
-   * nobody would try again; the caller must make at most a few such calls for each resource.
+   * Like {@link #ask}, for an operation that registers or frees a resource. The limit does not
+   * apply, since nobody would try again; the caller must make at most a few such calls for each
+   * resource.
    */
   public <T> KringleFuture<T> cleanUp(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(request, Integer.MAX_VALUE, ApiFailures::of, new Demand());
@@ -336,6 +318,7 @@ public final class CallQueue {
   }
 
   /** Returns the node's monotonic time in nanoseconds. */
+  @Override
   public long nanos() {
     return nanos.getAsLong();
   }
@@ -423,17 +406,18 @@ public final class CallQueue {
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
-    private final Demand demand;
     private final NodeFuture<T> future;
 
     /** The index in {@code entered}. */
     private int index = OVER;
 
+    /** Whether nobody would repeat this call if it failed. */
+    private boolean isKept;
+
     Call(
         BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
         Function<Failure, KringleException> exception,
         Demand demand) {
-      this.demand = demand;
       future = new NodeFuture<>(waiter, demand);
       this.request = request;
       this.exception = exception;
@@ -472,7 +456,7 @@ public final class CallQueue {
       if (index != OVER) {
         leave();
         waiting.decrementAndGet();
-        callbacks.complete(() -> complete(result), demand);
+        callbacks.completeHere(() -> complete(result));
       }
     }
 
@@ -486,8 +470,8 @@ public final class CallQueue {
 
     private void fail(KringleException.Kind kind, String message) {
       waiting.decrementAndGet();
-      callbacks.complete(
-          () -> future.completeExceptionally(new KringleException(kind, message)), demand);
+      callbacks.completeHere(
+          () -> future.completeExceptionally(new KringleException(kind, message)));
     }
   }
 }

@@ -1,11 +1,27 @@
 package io.kringle.node.spi;
 
-/** Chooses the thread on which the stage of a call completes and its callbacks run. */
+import io.kringle.spi.InternalThread;
+
+/** Chooses the threads on which the callbacks of stages run. */
 @FunctionalInterface
 public interface Completer {
   /** Completes each stage on the calling thread. */
   Completer DIRECT = (completion, demand) -> completion.run();
 
-  /** Runs a completion exactly once; {@code demand} tells whether a thread waits for it. */
+  /**
+   * Runs a completion exactly once, on a thread that the application's callbacks may block.
+   *
+   * @param demand tells whether a thread waits for the completion
+   */
   void complete(Runnable completion, Demand demand);
+
+  /** Runs a completion on the calling thread, with the callbacks that were added for the loop. */
+  default void completeHere(Runnable completion) {
+    completion.run();
+  }
+
+  /** Returns whether the current thread is an event loop. */
+  default boolean isOnLoop() {
+    return Thread.currentThread() instanceof InternalThread;
+  }
 }

@@ -28,6 +28,11 @@ public final class Demand {
     }
   }
 
+  /** Returns whether a thread waits, or has waited. */
+  public boolean isRaised() {
+    return isRaised;
+  }
+
   /** Signals the cancellation here and in all stages that this one waits for. */
   void cancel() {
     for (Demand each = this; each != null && !each.isCancelled; each = each.next) {
@@ -48,7 +53,7 @@ public final class Demand {
    * It runs on the thread that cancels, and must not block.
    */
   public static void whenCancelled(KringleFuture<?> call, Runnable action) {
-    ((NodeFuture<?>) call).demand.onCancel = action;
+    ((NodeFuture<?>) ApiFuture.unwrap(call)).demand.onCancel = action;
   }
 
   /** Passes the demand on to another stage, now or when it is raised. */

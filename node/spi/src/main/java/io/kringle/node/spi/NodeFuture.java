@@ -16,15 +16,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that asynchronous API methods return. It refuses to block a thread that its completion
- * may depend on, and so do all stages derived from it. Reading a completed stage with {@code join}
- * or {@code get} does not block, and is allowed on every thread.
+ * The future behind an {@link ApiFuture}, whose callbacks run on the completing thread. It refuses
+ * to block a thread that its completion may depend on, and so do all stages derived from it.
+ * Reading a completed stage with {@code join} or {@code get} does not block, and is allowed on
+ * every thread.
  *
  * <p>If the result must be closed, create the future with {@link #own}.
  */
 public final class NodeFuture<T> extends BlockingStage<T> implements KringleFuture<T> {
   /** Null unless this stage may depend on a result that must be closed. */
   private volatile @Nullable Ownership ownership;
+
+  /** The future whose outcome this one repeats, or else this future. */
+  private NodeFuture<T> original = this;
 
   /** Creates an incomplete future. */
   public NodeFuture(Waiter waiter) {
@@ -35,8 +39,9 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
     super(waiter, demand);
   }
 
-  /** Completes this future with the outcome of {@code source}, and returns it. */
-  public NodeFuture<T> follow(CompletionStage<T> source) {
+  /** Completes this future with the outcome of a stage, and returns it. */
+  public NodeFuture<T> follow(CompletionStage<T> stage) {
+    CompletionStage<T> source = ApiFuture.unwrap(stage);
     ownership = ownershipOf(source);
     addReaders(source, 1);
     passDemand(source);
@@ -53,7 +58,8 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
    * @param withdraw ends the operation early, if the caller leaves before the result arrives
    */
   public NodeFuture<T> own(
-      CompletionStage<T> source, Consumer<? super T> release, Runnable withdraw) {
+      CompletionStage<T> stage, Consumer<? super T> release, Runnable withdraw) {
+    CompletionStage<T> source = ApiFuture.unwrap(stage);
     Ownership.Resource<T> resource = new Ownership.Resource<>(this, release);
     AtomicBoolean hasArrived = new AtomicBoolean();
     observe(
@@ -75,13 +81,56 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
     return this;
   }
 
+  /** Returns a twin of this future that a callback thread completes. */
+  NodeFuture<T> relay(Completer callbacks) {
+    NodeFuture<T> relay = twin();
+    observe(
+        this,
+        (value, failure) -> callbacks.complete(() -> relay.settle(value, failure), relay.demand));
+    return relay;
+  }
+
+  /**
+   * Returns a future that stands for this one, and that the caller must {@link #settle} with its
+   * outcome. Cancelling or completing the twin earlier does the same to this future.
+   */
+  NodeFuture<T> twin() {
+    NodeFuture<T> twin = new NodeFuture<>(waiter);
+    twin.original = this;
+    twin.ownership = ownership;
+    twin.passDemand(this);
+    observe(twin, this::endEarly);
+    return twin;
+  }
+
+  private void endEarly(T value, @Nullable Throwable failure) {
+    if (isDone()) {
+      return;
+    }
+    if (failure == null) {
+      complete(value);
+    } else {
+      completeExceptionally(failure);
+    }
+  }
+
+  @Override
+  public KringleFuture<T> onLoop() {
+    return this;
+  }
+
+  /** Returns the future through which the callbacks of this one depend on another stage. */
+  private static <U> CompletionStage<U> dependency(CompletionStage<U> stage) {
+    return stage instanceof ApiFuture<U> ? stage.toCompletableFuture() : stage;
+  }
+
   private void passDemand(CompletionStage<?> awaited) {
     if (awaited instanceof NodeFuture<?> future && !future.isDone()) {
       demand.passTo(future.demand);
     }
   }
 
-  private void settle(T value, @Nullable Throwable failure) {
+  void settle(T value, @Nullable Throwable failure) {
     if (failure != null) {
       super.completeExceptionally(failure);
     } else if (!super.complete(value)) {
@@ -89,7 +138,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
     }
   }
 
-  private static <T> void observe(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {
+  static <T> void observe(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {
     var unused =
         stage instanceof NodeFuture<T> own ? own.observed(observer) : stage.whenComplete(observer);
   }
@@ -105,7 +154,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
   private static Optional<Ownership.Resource<?>> resourceOf(CompletionStage<?> stage) {
     return stage instanceof NodeFuture<?> future
             && future.ownership instanceof Ownership.Resource<?> resource
-            && resource.isResultOf(future)
+            && resource.isResultOf(future.original)
         ? Optional.of(resource)
         : Optional.empty();
   }
@@ -218,10 +267,11 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
 
   /** Derives a stage from two, whose function is skipped if one fails or the executor is full. */
   private <U, V> NodeFuture<V> combined(
-      CompletionStage<? extends U> other,
+      CompletionStage<? extends U> with,
       BiFunction<? super T, ? super U, ? extends V> function,
       Function<BiFunction<T, U, V>, CompletableFuture<V>> combine) {
     Objects.requireNonNull(function, "the function is null");
+    CompletionStage<? extends U> other = dependency(with);
     AtomicBoolean isCalled = new AtomicBoolean();
     addReaders(other, 1);
     NodeFuture<V> stage =
@@ -261,7 +311,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
     CompletableFuture<U> stage =
         compose.apply(
             argument -> {
-              CompletionStage<U> next = function.apply(argument);
+              CompletionStage<U> next = dependency(function.apply(argument));
               addReaders(next, 1);
               both.continueWith(ownershipOf(next));
               passDemand(next);

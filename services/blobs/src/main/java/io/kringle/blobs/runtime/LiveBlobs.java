@@ -136,6 +136,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
               return done ->
                   layer.catalog().put(upload.manifest(), now, copies, name, expected, done);
             })
+        .onLoop()
         .whenComplete(
             (info, failure) -> {
               upload.close();
@@ -239,11 +240,13 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   private KringleFuture<List<BlobDelivery>> distribute(String blob, Predicate<RingMember> filter) {
     return info(blob)
+        .onLoop()
         .thenCompose(
             info ->
                 calls
                     .<MemberList>ask(
                         (stack, done) -> stack.listMembers(Role.WRITE, LIST_TIMEOUT, done))
+                    .onLoop()
                     .thenCompose(list -> distribute(new BlobId(info.id()), list, filter)));
   }
 
@@ -297,6 +300,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
         MANAGE,
         engine ->
             lookup(blob)
+                .onLoop()
                 .thenCompose(info -> engine.release(new BlobId(info.id()), Purpose.PINNED)));
   }
 
@@ -311,7 +315,9 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
         MANAGE,
         engine ->
             lookup(CatalogItem.checkName(name))
+                .onLoop()
                 .thenApply(info -> Optional.of(info.id()))
+                .onLoop()
                 .exceptionallyCompose(
                     thrown ->
                         ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
@@ -352,6 +358,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   private KringleFuture<BlobInfo> lookup(String blob) {
     return ask(blob, layer -> layer.catalog().lookup(blob))
+        .onLoop()
         .thenApply(
             found -> {
               if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
@@ -366,6 +373,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   /** Asks the catalog even about a local copy, which may belong to a deleted blob. */
   private CompletionStage<Located> locate(BlobEngine engine, String blob) {
     return lookup(blob)
+        .onLoop()
         .thenCompose(
             info -> {
               BlobId id = new BlobId(info.id());
@@ -390,10 +398,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
         lane, (stack, done) -> request.apply(stack.layer(BlobsLayer.class)).start(done));
   }
 
-  /**
-   * Runs an operation of the API. Its result takes a detour through the call queue, which always
-   * completes, so that the application's callbacks never run on a thread of the engine.
-   */
+  /** Runs and times an operation of the API. */
   private <T> KringleFuture<T> run(
       String name, Function<BlobEngine, CompletionStage<T>> operation) {
     if (installed.isEmpty()) {
@@ -406,13 +411,10 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
         () -> {
           long begun = calls.nanos();
           CompletionStage<T> result = operation.apply(installed.orElseThrow());
-          return calls.expose(
-              result
-                  .whenComplete(
-                      (value, failure) -> record(name, Optional.ofNullable(failure), begun))
-                  .handle((value, failure) -> calls.probe(stack -> true))
-                  .thenCompose(detour -> detour.handle((value, failure) -> result))
-                  .thenCompose(outcome -> outcome));
+          return calls
+              .expose(result)
+              .onLoop()
+              .whenComplete((value, failure) -> record(name, Optional.ofNullable(failure), begun));
         });
   }
 

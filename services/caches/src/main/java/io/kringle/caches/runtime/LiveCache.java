@@ -98,6 +98,11 @@ final class LiveCache<T> implements KringleCache<T> {
     return calls.expose(CompletableFuture.completedFuture(value));
   }
 
+  /** Continues an operation with a function that runs the codec. */
+  <S, R> KringleFuture<R> decoded(KringleFuture<S> stored, Function<S, CompletionStage<R>> read) {
+    return type.isRaw() ? stored.onLoop().thenCompose(read) : calls.composeOffLoop(stored, read);
+  }
+
   private NearValues.@Nullable Copy<T> nearHit(String key) {
     NearValues.Copy<T> copy = near == null ? null : near.fresh(key);
     if (copy != null) {
@@ -115,19 +120,19 @@ final class LiveCache<T> implements KringleCache<T> {
   private KringleFuture<Optional<T>> read(CacheKey key) {
     NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
     CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
-    return ask("cache_get", get)
-        .thenCompose(
-            lookup -> {
-              Optional<Value> found = lookup.value();
-              Optional<T> value =
-                  refresh == null
-                      ? found.flatMap(each -> decode(key, each))
-                      : refresh.complete(found, each -> decode(key, each));
-              (value.isPresent() ? counters.remoteHits : counters.misses).increment();
-              return value.isEmpty() && found.isPresent()
-                  ? discard(key, found.get()).thenApply(done -> value)
-                  : CompletableFuture.completedFuture(value);
-            });
+    return decoded(
+        ask("cache_get", get),
+        lookup -> {
+          Optional<Value> found = lookup.value();
+          Optional<T> value =
+              refresh == null
+                  ? found.flatMap(each -> decode(key, each))
+                  : refresh.complete(found, each -> decode(key, each));
+          (value.isPresent() ? counters.remoteHits : counters.misses).increment();
+          return value.isEmpty() && found.isPresent()
+              ? discard(key, found.get()).onLoop().thenApply(done -> value)
+              : CompletableFuture.completedFuture(value);
+        });
   }
 
   /** Another release of the application may have written the value, so it is only a miss. */
@@ -144,6 +149,7 @@ final class LiveCache<T> implements KringleCache<T> {
   /** Removes an unreadable value if possible, and leaves a newer value or load alone. */
   KringleFuture<Boolean> discard(CacheKey key, Value value) {
     return ask("cache_invalidate", new CacheMessage.Invalidate(key, value.stamp()))
+        .onLoop()
         .handle((applied, failure) -> failure == null);
   }
 
@@ -175,13 +181,15 @@ final class LiveCache<T> implements KringleCache<T> {
         text,
         key -> {
           LoadingCall<T> call = new LoadingCall<>(this, key, loader);
-          return read(key).thenCompose(value -> value.map(this::completed).orElseGet(call::start));
+          return read(key)
+              .onLoop()
+              .thenCompose(value -> value.map(this::completed).orElseGet(call::start));
         });
   }
 
   @Override
   public KringleFuture<Void> put(String key, T value) {
-    return write(key, value, false).thenAccept(isStored -> {});
+    return write(key, value, false).onLoop().thenAccept(isStored -> {});
   }
 
   @Override
@@ -205,11 +213,13 @@ final class LiveCache<T> implements KringleCache<T> {
           return calls
               .<CacheMessage.Written>ask(
                   "cache_put", (stack, done) -> stack.layer(CachesLayer.class).put(put, done))
+              .onLoop()
               .whenComplete(
                   (written, failure) -> {
                     caches.pending.remove(size);
                     caches.writes.add(key);
                   })
+              .onLoop()
               .thenCompose(written -> isStored(key, written.outcome()));
         });
   }
@@ -231,7 +241,9 @@ final class LiveCache<T> implements KringleCache<T> {
         text,
         key ->
             ask("cache_invalidate", new CacheMessage.Invalidate(key, 0))
+                .onLoop()
                 .whenComplete((applied, failure) -> caches.writes.add(key))
+                .onLoop()
                 .thenApply(
                     applied -> {
                       counters.invalidations.increment();
@@ -244,6 +256,7 @@ final class LiveCache<T> implements KringleCache<T> {
     return calls
         .<Long>ask(
             "cache_manage", (stack, done) -> stack.layer(CachesLayer.class).clear(name, done))
+        .onLoop()
         .whenComplete((count, failure) -> caches.writes.addToAll());
   }
 

@@ -88,10 +88,13 @@ final class LoadingCall<T> {
                         cache.options.loadTimeout(),
                         new Submitter(stack, done),
                         done))
+        .onLoop()
         .whenComplete((result, thrown) -> release(thrown != null))
+        .onLoop()
         .exceptionallyCompose(
             thrown ->
                 cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
+        .onLoop()
         .thenCompose(this::convert);
   }
 
@@ -208,8 +211,9 @@ final class LoadingCall<T> {
 
   private KringleFuture<T> convert(Loads.Loaded result) {
     if (result instanceof Loads.Loaded.Shared shared) {
-      Value value = shared.value();
-      return cache.decode(key, value).map(cache::completed).orElseGet(() -> retry(value));
+      return cache.decoded(
+          cache.completed(shared.value()),
+          value -> cache.decode(key, value).map(cache::completed).orElseGet(() -> retry(value)));
     }
     Optional<Outcome> outcome = ((Loads.Loaded.Own) result).outcome();
     if (outcome.equals(Optional.of(Outcome.STORED))) {
@@ -232,6 +236,6 @@ final class LoadingCall<T> {
       String reason = "other callers keep storing values for " + key + " that have another type";
       return cache.calls.failed(new KringleException(KringleException.Kind.INVALID, reason));
     }
-    return cache.discard(key, value).thenCompose(done -> start());
+    return cache.discard(key, value).onLoop().thenCompose(done -> start());
   }
 }

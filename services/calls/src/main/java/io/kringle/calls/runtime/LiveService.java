@@ -97,7 +97,7 @@ record LiveService<Q, A>(
         .validating(
             () -> {
               byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
-              return services.call(Arguments.key(key), name, bytes, how, answers::read);
+              return services.call(Arguments.key(key), name, bytes, how, answers);
             });
   }
 }

@@ -14,7 +14,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.InFlightRequests;
-import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Implements {@link KringleServices}: registers handlers and sends requests.
@@ -109,17 +108,17 @@ record LiveServices(
           Bytes payload = Bytes.of(Arguments.bytes(request));
           OutgoingCall.Options options =
               new OutgoingCall.Options(Arguments.timeout(timeout), Optional.empty(), 1);
-          return new OutgoingCall<>(this, target, payload, options, bytes -> bytes).start();
+          return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();
         });
   }
 
   /**
    * Sends a request to the owner of a key.
    *
-   * @param answer deserializes the response, or throws {@link MalformedEntityException}
+   * @param answer the type of the response
    */
   <A> KringleFuture<A> call(
-      String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
+      String key, String service, byte[] request, CallOptions how, PayloadType<A> answer) {
     OutgoingCall.Target target =
         new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service, false);
     OutgoingCall.Options options =

@@ -11,13 +11,13 @@ import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Takes one call from the application's thread to {@link ServiceCalls}, and its response back. The
@@ -28,7 +28,7 @@ final class OutgoingCall<A> {
   private final Target target;
   private final Bytes payload;
   private final Options options;
-  private final Function<byte[], A> answer;
+  private final PayloadType<A> answer;
   private final long begun;
   private final FailureDetails details = new FailureDetails();
 
@@ -45,11 +45,7 @@ final class OutgoingCall<A> {
   record Options(Duration timeout, Optional<String> idempotencyKey, int priority) {}
 
   OutgoingCall(
-      LiveServices services,
-      Target target,
-      Bytes payload,
-      Options options,
-      Function<byte[], A> answer) {
+      LiveServices services, Target target, Bytes payload, Options options, PayloadType<A> answer) {
     this.services = services;
     this.target = target;
     this.payload = payload;
@@ -69,19 +65,21 @@ final class OutgoingCall<A> {
                       + " kringle.handlers.request-bytes): "
                       + services.slots().describe(target.service())));
     }
-    KringleFuture<A> answered =
+    KringleFuture<Bytes> answered =
         services.calls().ask("ask", Lane.NONE, details::exception, this::send);
     if (services.inFlight().tryBegin()) {
-      answered.whenComplete((value, failure) -> services.inFlight().end());
+      answered.onLoop().whenComplete((value, failure) -> services.inFlight().end());
     }
-    KringleFuture<A> result = services.calls().expose(answered);
-    answered.whenComplete(
-        (value, failure) -> services.slots().release(target.service(), payload.size()));
-    result.whenComplete((value, failure) -> cancel());
+    KringleFuture<A> result = services.calls().decode(answered, answer, this::decode);
+    answered
+        .onLoop()
+        .whenComplete(
+            (value, failure) -> services.slots().release(target.service(), payload.size()));
+    result.onLoop().whenComplete((value, failure) -> cancel());
     return result;
   }
 
-  private void send(ProtocolStack stack, Consumer<Result<A>> done) {
+  private void send(ProtocolStack stack, Consumer<Result<Bytes>> done) {
     if (isCancelled()) {
       done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the call was cancelled"));
       return;
@@ -138,7 +136,8 @@ final class OutgoingCall<A> {
         target.isMember());
   }
 
-  private Result<A> received(Id self, CallMessage.ServiceRequest request, Result<Message> reply) {
+  private Result<Bytes> received(
+      Id self, CallMessage.ServiceRequest request, Result<Message> reply) {
     synchronized (this) {
       isAnswered = true;
     }
@@ -149,22 +148,28 @@ final class OutgoingCall<A> {
     return reply.then(this::read);
   }
 
-  private Result<A> read(Message reply) {
+  private Result<Bytes> read(Message reply) {
     if (!(reply instanceof ServiceResponse given)) {
       return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
     }
     if (!given.errorCode().isEmpty()) {
       return error(given.errorCode(), given.payload());
     }
+    return Result.ok(given.payload());
+  }
+
+  private A decode(Bytes response) {
     try {
-      return Result.ok(answer.apply(given.payload().array()));
+      return answer.read(response.array());
     } catch (MalformedEntityException mismatch) {
-      return Result.failed(
-          Failure.Kind.INVALID, "invalid response from the service: " + mismatch.getMessage());
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "invalid response from the service: " + mismatch.getMessage(),
+          mismatch);
     }
   }
 
-  private Result<A> error(String code, Bytes body) {
+  private Result<Bytes> error(String code, Bytes body) {
     if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
       return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
     }

@@ -139,6 +139,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
         .<MemberList>ask(
             Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
+        .onLoop()
         .thenApply(LiveEntities::sum);
   }
 

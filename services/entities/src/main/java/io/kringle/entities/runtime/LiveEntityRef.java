@@ -23,12 +23,12 @@ record LiveEntityRef<C, R>(
     implements EntityRef<C, R> {
   @Override
   public KringleFuture<R> ask(C command, CallOptions options) {
-    return outgoing.calls.expose(send(command, true, options).thenApply(this::read));
+    return outgoing.calls.decode(send(command, true, options), replies, this::read);
   }
 
   @Override
   public KringleFuture<Void> tell(C command, CallOptions options) {
-    return outgoing.calls.expose(send(command, false, options).thenAccept(reply -> {}));
+    return outgoing.calls.expose(send(command, false, options).onLoop().thenAccept(reply -> {}));
   }
 
   private KringleFuture<Optional<Bytes>> send(C command, boolean needsReply, CallOptions options) {

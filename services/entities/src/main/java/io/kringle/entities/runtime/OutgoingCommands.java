@@ -77,13 +77,15 @@ final class OutgoingCommands {
             });
     Demand.whenCancelled(result, () -> cancelled.complete(null));
     var unused =
-        result.whenComplete(
-            (reply, failure) -> {
-              share.release(entity.type(), bytes);
-              if (isCounted) {
-                inFlight.end();
-              }
-            });
+        result
+            .onLoop()
+            .whenComplete(
+                (reply, failure) -> {
+                  share.release(entity.type(), bytes);
+                  if (isCounted) {
+                    inFlight.end();
+                  }
+                });
     return result;
   }
 

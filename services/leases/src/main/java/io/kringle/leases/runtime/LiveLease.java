@@ -327,7 +327,7 @@ final class LiveLease implements Lease, LocalLease.Holder {
                 (stack, done) -> stack.layer(LeasesLayer.class).client().release(local, done));
     released.complete(null);
     return wasValid
-        ? confirmed.thenRun(() -> {})
+        ? confirmed.onLoop().thenRun(() -> {})
         : context.calls().failed(notHeld("was lost before it was released"));
   }
 

@@ -223,12 +223,13 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   private KringleFuture<Void> releaseIn(Optional<String> ring, String name, long token) {
     return this.<LeaseMessage.Applied>askIn(
             "lease_release", ring, name, (stack, done) -> layer(stack).release(name, token, done))
+        .onLoop()
         .thenRun(() -> {});
   }
 
   @Override
   public KringleFuture<Void> revoke(String name, long token) {
-    return call(name, () -> new LeaseMessage.Revoke(name, token)).thenRun(() -> {});
+    return call(name, () -> new LeaseMessage.Revoke(name, token)).onLoop().thenRun(() -> {});
   }
 
   /** Sends a request to the shard of a name, unless the name or the request is invalid. */
@@ -271,6 +272,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   @Override
   public KringleFuture<Optional<LeaseStatus>> status(String name) {
     return call(name, () -> new LeaseMessage.ListNames(Kind.LEASE, name, "", 1))
+        .onLoop()
         .thenApply(
             page ->
                 page.rows().stream()
@@ -282,6 +284,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   @Override
   public KringleFuture<List<LeaseStatus>> list(String prefix, String after, int limit) {
     return names(Kind.LEASE, prefix, after, limit)
+        .onLoop()
         .thenApply(
             rows -> rows.stream().flatMap(row -> statusOf(row.name(), row).stream()).toList());
   }
@@ -289,6 +292,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   @Override
   public KringleFuture<List<String>> pools(String prefix, String after, int limit) {
     return names(Kind.POOL, prefix, after, limit)
+        .onLoop()
         .thenApply(rows -> rows.stream().map(Listed::name).toList());
   }
 

@@ -28,6 +28,7 @@ record LivePool(LiveLeases leases, String name) implements KringlePool {
   private KringleFuture<Void> change(String resource, boolean isAdded) {
     return leases
         .call(name, () -> new LeaseMessage.ChangePool(name, resource, isAdded))
+        .onLoop()
         .thenRun(() -> {});
   }
 
@@ -50,6 +51,7 @@ record LivePool(LiveLeases leases, String name) implements KringlePool {
   public KringleFuture<PoolStatus> status(String after, int limit) {
     return leases
         .call(name, () -> new LeaseMessage.ListResources(name, after, limit))
+        .onLoop()
         .thenApply(this::statusOf);
   }
 

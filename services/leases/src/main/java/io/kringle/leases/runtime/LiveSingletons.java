@@ -81,6 +81,7 @@ final class LiveSingletons implements KringleSingletons {
   public KringleFuture<List<SingletonStatus>> list(String prefix, String after, int limit) {
     return leases
         .names(LeaseMessage.Kind.SINGLETON, prefix, after, limit)
+        .onLoop()
         .thenCompose(this::describe);
   }
 
@@ -97,6 +98,7 @@ final class LiveSingletons implements KringleSingletons {
   private KringleFuture<SingletonStatus> status(String name) {
     return leases
         .call(name, () -> new LeaseMessage.ListSlots(name))
+        .onLoop()
         .thenApply(
             page ->
                 new SingletonStatus(
@@ -151,10 +153,12 @@ final class LiveSingletons implements KringleSingletons {
           context
               .calls()
               .probe(this::connect)
+              .onLoop()
               .whenComplete(
                   (none, thrown) -> {
                     if (thrown instanceof KringleException failure
-                        && failure.kind() == KringleException.Kind.OVERLOADED) {
+                        && (failure.kind() == KringleException.Kind.OVERLOADED
+                            || failure.kind() == KringleException.Kind.UNAVAILABLE)) {
                       context.loopClock().after(RETRY_DELAY, this::connect);
                     }
                   });

@@ -23,7 +23,8 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
 
   @Override
   public KringleFuture<Void> send(byte[] payload) {
-    return calls.expose(submit("peer_send", payload, channel::send).thenAccept(empty -> {}));
+    return calls.expose(
+        submit("peer_send", payload, channel::send).onLoop().thenAccept(empty -> {}));
   }
 
   @Override
@@ -54,7 +55,8 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
 
   @Override
   public KringleFuture<Void> closed() {
-    return calls.expose(calls.ask(this.<Boolean>inOwner(channel::onEnd)).thenAccept(ended -> {}));
+    return calls.expose(
+        calls.ask(this.<Boolean>inOwner(channel::onEnd)).onLoop().thenAccept(ended -> {}));
   }
 
   private <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> inOwner(

@@ -170,7 +170,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
   public KringleFuture<Void> remember(String id) {
     KringleFuture<Boolean> added =
         withPeer(id, (stack, peer, done) -> done.accept(layer(stack).remember(peer)));
-    return calls.expose(stored(added).thenAccept(isAdded -> {}));
+    return calls.expose(stored(added).onLoop().thenAccept(isAdded -> {}));
   }
 
   @Override
@@ -182,14 +182,20 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
   /** Completes like a change, once it is in the file, and on the usual thread of callbacks. */
   private KringleFuture<Boolean> stored(KringleFuture<Boolean> change) {
     return calls.expose(
-        change.thenCompose(
-            result ->
-                store
-                    .map(PeerStore::written)
-                    .orElse(CompletableFuture.completedFuture(null))
-                    .thenCompose(
-                        // The change has been made, even if the node has closed since.
-                        written -> calls.read(stack -> result).exceptionally(closed -> result))));
+        change
+            .onLoop()
+            .thenCompose(
+                result ->
+                    store
+                        .map(PeerStore::written)
+                        .orElse(CompletableFuture.completedFuture(null))
+                        .thenCompose(
+                            // The change has been made, even if the node has closed since.
+                            written ->
+                                calls
+                                    .read(stack -> result)
+                                    .onLoop()
+                                    .exceptionally(closed -> result))));
   }
 
   @Override

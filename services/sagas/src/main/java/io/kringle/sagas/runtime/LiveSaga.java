@@ -65,6 +65,7 @@ record LiveSaga<T>(
               local.<PayloadType<?>>map(LiveDefinition.Registered::input).orElse(type);
           return this.<Boolean>ask(
                   "saga_start", id, (client, done) -> client.start(name, id, bytes, plan, done))
+              .onLoop()
               .exceptionallyCompose(failure -> unlessRepeated(failure, id, reader, bytes));
         });
   }
@@ -79,15 +80,15 @@ record LiveSaga<T>(
     if (ApiFailures.of(failure).kind() != KringleException.Kind.REFUSED) {
       return failed;
     }
-    return find(id)
-        .thenCompose(
-            found ->
-                found
-                        .flatMap(SagaStatus::input)
-                        .filter(stored -> areEqual(reader, stored, input.array()))
-                        .isPresent()
-                    ? CompletableFuture.completedFuture(false)
-                    : failed);
+    return calls.composeOffLoop(
+        find(id),
+        found ->
+            found
+                    .flatMap(SagaStatus::input)
+                    .filter(stored -> areEqual(reader, stored, input.array()))
+                    .isPresent()
+                ? CompletableFuture.completedFuture(false)
+                : failed);
   }
 
   /** Also requires the same bytes in some order, because {@code equals} may ignore fields. */

@@ -65,6 +65,7 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
         .<MemberList>ask(
             Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.READ, prefixes, LIST_TIMEOUT, done))
+        .onLoop()
         .thenApply(LiveSagas::names);
   }
 

@@ -86,7 +86,7 @@ record LiveQueue<T>(
     KringleFuture<List<Result<EnqueuedTask>>> results =
         calls.validating(() -> enqueueBatch(requests));
     return IntStream.range(0, requests.size())
-        .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
+        .mapToObj(index -> results.onLoop().thenApply(all -> valueOf(all.get(index))))
         .toList();
   }
 
@@ -230,7 +230,7 @@ record LiveQueue<T>(
 
   @Override
   public KringleFuture<Boolean> delete() {
-    return bulk(BulkAction.DELETE).thenApply(queues -> queues > 0);
+    return bulk(BulkAction.DELETE).onLoop().thenApply(queues -> queues > 0);
   }
 
   private KringleFuture<Long> bulk(BulkAction action) {
@@ -238,7 +238,7 @@ record LiveQueue<T>(
   }
 
   private KringleFuture<Void> change(BiConsumer<Tasks, Consumer<Result<Boolean>>> operation) {
-    return ask(operation).thenRun(() -> {});
+    return ask(operation).onLoop().thenRun(() -> {});
   }
 
   /** Runs an operation in a step of the node, unless the name of this queue is invalid. */

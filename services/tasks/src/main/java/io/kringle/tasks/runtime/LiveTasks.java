@@ -64,6 +64,7 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListin
         .<MemberList>ask(
             Lane.LISTINGS,
             (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
+        .onLoop()
         .thenCompose(this::statuses);
   }
 

@@ -9,6 +9,7 @@ import io.kringle.ResourceRequest;
 import io.kringle.RetryAfterException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.NodeContext;
@@ -86,7 +87,7 @@ final class LiveWorker implements Registration {
   /** Starts polling for tasks, also after a restart of the node. */
   void open() {
     if (!isClosed) {
-      var unused = calls.read(this::open);
+      var unused = calls.cleanUp((stack, done) -> done.accept(Result.ok(open(stack))));
     }
   }
 

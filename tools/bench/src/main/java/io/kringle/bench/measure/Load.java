@@ -1,5 +1,6 @@
 package io.kringle.bench.measure;
 
+import io.kringle.KringleFuture;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,9 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The load driver of all benchmarks. Each static method generates one round of load, and returns
- * after its last response. Responses may arrive on any thread.
+ * after its last response. Responses may arrive on any thread; those of Kringle are taken through
+ * {@link KringleFuture#onLoop}.
  */
 public final class Load {
+  /** The line with which the output of a benchmark says where the callbacks of the load run. */
+  public static final String CALLBACKS =
+      "callbacks: onLoop(), which saves the thread switch of Kringle's default";
+
   /** Bytes of a request or a value. */
   public static final int PAYLOAD = 100;
 
@@ -103,11 +109,15 @@ public final class Load {
     return await(inFlight);
   }
 
+  private static CompletionStage<?> onLoop(CompletionStage<?> result) {
+    return result instanceof KringleFuture<?> future ? future.onLoop() : result;
+  }
+
   private void repeat(IntPredicate isDue, IntFunction<CompletionStage<?>> operation) {
     for (int next = issued.getAndIncrement(); isDue.test(next); next = issued.getAndIncrement()) {
       long sent = System.nanoTime();
       try {
-        CompletableFuture<?> result = operation.apply(next).toCompletableFuture();
+        CompletableFuture<?> result = onLoop(operation.apply(next)).toCompletableFuture();
         if (!result.isDone()) {
           var unused =
               result.whenComplete(
@@ -169,8 +179,7 @@ public final class Load {
       if (due > System.nanoTime()) {
         pause(TICK);
       } else {
-        operation
-            .apply(sent++)
+        onLoop(operation.apply(sent++))
             .whenComplete(
                 (value, failure) -> {
                   record(due, failure);

@@ -54,6 +54,11 @@ record CodecPayload<T>(KringleCodec codec, Type type) implements PayloadType<T> 
   }
 
   @Override
+  public boolean isRaw() {
+    return type == byte[].class;
+  }
+
+  @Override
   public Optional<String> contentType() {
     return codec.contentType();
   }

@@ -43,4 +43,9 @@ public interface PayloadType<T> {
 
   /** Returns the media type of the serialized values, if the codec has one. */
   Optional<String> contentType();
+
+  /** Returns whether the values are plain bytes, for which no codec runs. */
+  default boolean isRaw() {
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import io.kringle.bench.report.ComparisonPages;
 import io.kringle.bench.report.Contender;
@@ -25,6 +26,7 @@ final class Comparison {
       return;
     }
 
+    System.out.println(Load.CALLBACKS);
     List<String> failed = new ArrayList<>();
     for (Contender system : options.systems()) {
       ProcessBuilder jvm = Machine.jvm(SystemRun.class.getName(), system.name());

@@ -55,7 +55,7 @@ record KringleCluster(KringleStore store, KringleTopics topics) implements Clust
 
   @Override
   public CompletionStage<byte[]> get(String key) {
-    return store.get(key).thenApply(entry -> entry.value().orElse(null));
+    return store.get(key).onLoop().thenApply(entry -> entry.value().orElse(null));
   }
 
   @Override
@@ -77,6 +77,7 @@ record KringleCluster(KringleStore store, KringleTopics topics) implements Clust
   private CompletionStage<List<byte[]>> scan(ScanOptions options, List<byte[]> values) {
     return store
         .scan(options)
+        .onLoop()
         .thenCompose(
             page -> {
               page.entries().forEach(entry -> values.add(entry.value().orElseThrow()));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.KringleFuture;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -129,7 +130,10 @@ public final class YcsbBinding extends DB {
 
   private <T> Status await(CompletionStage<T> operation, Consumer<T> then) {
     try {
-      then.accept(operation.toCompletableFuture().join());
+      // The waiting thread is woken directly, as by await(), but failures look the same for all.
+      CompletionStage<T> direct =
+          operation instanceof KringleFuture<T> future ? future.onLoop() : operation;
+      then.accept(direct.toCompletableFuture().join());
       return Status.OK;
     } catch (RuntimeException failure) {
       onFailure.accept(failure);

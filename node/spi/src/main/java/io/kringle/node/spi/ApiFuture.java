@@ -1,0 +1,128 @@
+package io.kringle.node.spi;
+
+import io.kringle.KringleFuture;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The future that the Java API returns. It keeps the application's callbacks off the event loop.
+ *
+ * <p>The event loop completes {@link #source}, and so wakes a waiting thread directly. Callbacks
+ * are added to a <i>relay</i> instead, which a callback thread completes with the same outcome. The
+ * exceptions are the callbacks of an {@link #onLoop} view, and those that an event loop adds.
+ *
+ * <p>This class is no {@code CompletableFuture}, because {@code allOf} could then reach the source.
+ */
+final class ApiFuture<T> extends ForwardingStage<T> {
+  private enum Mode {
+    /** Any thread may complete the source. */
+    RELAYED,
+    /** No event loop completes the source, so it needs no relay. */
+    OFF_LOOP,
+    /** The caller has asked for the thread that completes the source. */
+    ON_LOOP
+  }
+
+  private final NodeFuture<T> source;
+  private final Completer callbacks;
+  private final Mode mode;
+
+  /** A part of the operation that a waiting thread runs itself, before the source can complete. */
+  private final @Nullable Continuation<?> continuation;
+
+  /** Created for the first callback. Guarded by this. */
+  private @Nullable NodeFuture<T> relay;
+
+  ApiFuture(NodeFuture<T> source, Completer callbacks, @Nullable Continuation<?> continuation) {
+    this(source, callbacks, Mode.RELAYED, continuation);
+  }
+
+  private ApiFuture(
+      NodeFuture<T> source,
+      Completer callbacks,
+      Mode mode,
+      @Nullable Continuation<?> continuation) {
+    this.source = source;
+    this.callbacks = callbacks;
+    this.mode = mode;
+    this.continuation = continuation;
+  }
+
+  /** Returns the stage that has the outcome first, for an observer that is no application code. */
+  static <T> CompletionStage<T> unwrap(CompletionStage<T> stage) {
+    return stage instanceof ApiFuture<T> future ? future.source : stage;
+  }
+
+  /** Unwraps the result of a function, because the composed stage has a relay of its own. */
+  static <A, U> Function<A, CompletionStage<U>> unwrapping(
+      Function<? super A, ? extends CompletionStage<U>> function) {
+    Objects.requireNonNull(function, "the function is null");
+    return argument -> unwrap(function.apply(argument));
+  }
+
+  @Override
+  public T await() {
+    if (continuation != null) {
+      continuation.runWhenDue();
+    }
+    return source.await();
+  }
+
+  @Override
+  public T await(Duration timeout) {
+    return source.await(continuation == null ? timeout : continuation.runWhenDue(timeout));
+  }
+
+  @Override
+  public KringleFuture<T> onLoop() {
+    return new ApiFuture<>(source, callbacks, Mode.ON_LOOP, continuation);
+  }
+
+  @Override
+  public CompletableFuture<T> toCompletableFuture() {
+    return staysOnLoop() ? source : offLoop();
+  }
+
+  private boolean staysOnLoop() {
+    return mode == Mode.ON_LOOP || callbacks.isOnLoop();
+  }
+
+  /** A complete source runs a new callback on the caller's thread. */
+  private NodeFuture<T> offLoop() {
+    return mode == Mode.OFF_LOOP || source.isDone() ? source : relay();
+  }
+
+  private synchronized NodeFuture<T> relay() {
+    if (relay == null) {
+      relay = source.relay(callbacks);
+    }
+    return relay;
+  }
+
+  @Override
+  <U> KringleFuture<U> derive(Function<CompletableFuture<T>, CompletableFuture<U>> method) {
+    return derived(method, Mode.OFF_LOOP);
+  }
+
+  @Override
+  <U> KringleFuture<U> link(Function<CompletableFuture<T>, CompletableFuture<U>> method) {
+    return derived(method, Mode.RELAYED);
+  }
+
+  // The casts hold because the JDK creates each derived stage with newIncompleteFuture.
+  private <U> KringleFuture<U> derived(
+      Function<CompletableFuture<T>, CompletableFuture<U>> method, Mode afterRelay) {
+    return staysOnLoop()
+        ? new ApiFuture<>((NodeFuture<U>) method.apply(source), callbacks, continuation)
+        : new ApiFuture<>((NodeFuture<U>) method.apply(offLoop()), callbacks, afterRelay, null);
+  }
+
+  @Override
+  public String toString() {
+    return source.toString();
+  }
+}

@@ -1,0 +1,260 @@
+package io.kringle.node.spi;
+
+import io.kringle.KringleFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Expresses every method of a stage through the two ways in which {@link ApiFuture} derives one.
+ */
+abstract class ForwardingStage<T> implements KringleFuture<T> {
+
+  /** Derives a stage that is completed by the thread of its callback, or of an earlier one. */
+  abstract <U> KringleFuture<U> derive(Function<CompletableFuture<T>, CompletableFuture<U>> method);
+
+  /** Derives a stage that another stage may complete, on any thread. */
+  abstract <U> KringleFuture<U> link(Function<CompletableFuture<T>, CompletableFuture<U>> method);
+
+  @Override
+  public <U> KringleFuture<U> thenApply(Function<? super T, ? extends U> function) {
+    return derive(stage -> stage.thenApply(function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> thenApplyAsync(Function<? super T, ? extends U> function) {
+    return derive(stage -> stage.thenApplyAsync(function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> thenApplyAsync(
+      Function<? super T, ? extends U> function, Executor executor) {
+    return derive(stage -> stage.thenApplyAsync(function, executor));
+  }
+
+  @Override
+  public KringleFuture<Void> thenAccept(Consumer<? super T> action) {
+    return derive(stage -> stage.thenAccept(action));
+  }
+
+  @Override
+  public KringleFuture<Void> thenAcceptAsync(Consumer<? super T> action) {
+    return derive(stage -> stage.thenAcceptAsync(action));
+  }
+
+  @Override
+  public KringleFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
+    return derive(stage -> stage.thenAcceptAsync(action, executor));
+  }
+
+  @Override
+  public KringleFuture<Void> thenRun(Runnable action) {
+    return derive(stage -> stage.thenRun(action));
+  }
+
+  @Override
+  public KringleFuture<Void> thenRunAsync(Runnable action) {
+    return derive(stage -> stage.thenRunAsync(action));
+  }
+
+  @Override
+  public KringleFuture<Void> thenRunAsync(Runnable action, Executor executor) {
+    return derive(stage -> stage.thenRunAsync(action, executor));
+  }
+
+  @Override
+  public <U> KringleFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
+    return derive(stage -> stage.handle(function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> function) {
+    return derive(stage -> stage.handleAsync(function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> handleAsync(
+      BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
+    return derive(stage -> stage.handleAsync(function, executor));
+  }
+
+  @Override
+  public KringleFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
+    return derive(stage -> stage.whenComplete(action));
+  }
+
+  @Override
+  public KringleFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
+    return derive(stage -> stage.whenCompleteAsync(action));
+  }
+
+  @Override
+  public KringleFuture<T> whenCompleteAsync(
+      BiConsumer<? super T, ? super Throwable> action, Executor executor) {
+    return derive(stage -> stage.whenCompleteAsync(action, executor));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionally(Function<Throwable, ? extends T> function) {
+    return derive(stage -> stage.exceptionally(function));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> function) {
+    return derive(stage -> stage.exceptionallyAsync(function));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionallyAsync(
+      Function<Throwable, ? extends T> function, Executor executor) {
+    return derive(stage -> stage.exceptionallyAsync(function, executor));
+  }
+
+  @Override
+  public <U> KringleFuture<U> thenCompose(
+      Function<? super T, ? extends CompletionStage<U>> function) {
+    return link(stage -> stage.thenCompose(ApiFuture.unwrapping(function)));
+  }
+
+  @Override
+  public <U> KringleFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function) {
+    return link(stage -> stage.thenComposeAsync(ApiFuture.unwrapping(function)));
+  }
+
+  @Override
+  public <U> KringleFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
+    return link(stage -> stage.thenComposeAsync(ApiFuture.unwrapping(function), executor));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionallyCompose(
+      Function<Throwable, ? extends CompletionStage<T>> function) {
+    return link(stage -> stage.exceptionallyCompose(ApiFuture.unwrapping(function)));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function) {
+    return link(stage -> stage.exceptionallyComposeAsync(ApiFuture.unwrapping(function)));
+  }
+
+  @Override
+  public KringleFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function, Executor executor) {
+    return link(stage -> stage.exceptionallyComposeAsync(ApiFuture.unwrapping(function), executor));
+  }
+
+  @Override
+  public <U, V> KringleFuture<V> thenCombine(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
+    return link(stage -> stage.thenCombine(other, function));
+  }
+
+  @Override
+  public <U, V> KringleFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
+    return link(stage -> stage.thenCombineAsync(other, function));
+  }
+
+  @Override
+  public <U, V> KringleFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other,
+      BiFunction<? super T, ? super U, ? extends V> function,
+      Executor executor) {
+    return link(stage -> stage.thenCombineAsync(other, function, executor));
+  }
+
+  @Override
+  public <U> KringleFuture<Void> thenAcceptBoth(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return link(stage -> stage.thenAcceptBoth(other, action));
+  }
+
+  @Override
+  public <U> KringleFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return link(stage -> stage.thenAcceptBothAsync(other, action));
+  }
+
+  @Override
+  public <U> KringleFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other,
+      BiConsumer<? super T, ? super U> action,
+      Executor executor) {
+    return link(stage -> stage.thenAcceptBothAsync(other, action, executor));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable action) {
+    return link(stage -> stage.runAfterBoth(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterBothAsync(CompletionStage<?> other, Runnable action) {
+    return link(stage -> stage.runAfterBothAsync(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterBothAsync(
+      CompletionStage<?> other, Runnable action, Executor executor) {
+    return link(stage -> stage.runAfterBothAsync(other, action, executor));
+  }
+
+  @Override
+  public <U> KringleFuture<U> applyToEither(
+      CompletionStage<? extends T> other, Function<? super T, U> function) {
+    return link(stage -> stage.applyToEither(other, function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> applyToEitherAsync(
+      CompletionStage<? extends T> other, Function<? super T, U> function) {
+    return link(stage -> stage.applyToEitherAsync(other, function));
+  }
+
+  @Override
+  public <U> KringleFuture<U> applyToEitherAsync(
+      CompletionStage<? extends T> other, Function<? super T, U> function, Executor executor) {
+    return link(stage -> stage.applyToEitherAsync(other, function, executor));
+  }
+
+  @Override
+  public KringleFuture<Void> acceptEither(
+      CompletionStage<? extends T> other, Consumer<? super T> action) {
+    return link(stage -> stage.acceptEither(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> acceptEitherAsync(
+      CompletionStage<? extends T> other, Consumer<? super T> action) {
+    return link(stage -> stage.acceptEitherAsync(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> acceptEitherAsync(
+      CompletionStage<? extends T> other, Consumer<? super T> action, Executor executor) {
+    return link(stage -> stage.acceptEitherAsync(other, action, executor));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterEither(CompletionStage<?> other, Runnable action) {
+    return link(stage -> stage.runAfterEither(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterEitherAsync(CompletionStage<?> other, Runnable action) {
+    return link(stage -> stage.runAfterEitherAsync(other, action));
+  }
+
+  @Override
+  public KringleFuture<Void> runAfterEitherAsync(
+      CompletionStage<?> other, Runnable action, Executor executor) {
+    return link(stage -> stage.runAfterEitherAsync(other, action, executor));
+  }
+}
