@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol;
 
+import io.kringle.common.FairShare;
 import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
 import io.kringle.ManycastReplies;
@@ -150,7 +151,7 @@ public final class Topics implements TopicOperations {
     if (!isName(topic, done)) {
       return;
     }
-    TopicNode found = topics.findOrCreate(topic);
+    TopicNode found = topics.findOrCreate(topic, FairShare.ANONYMOUS);
     if (found == null) {
       String full = "this node already has the maximum of " + topics.size() + " topics";
       context.fail(done, Failure.Kind.OVERLOADED, full);

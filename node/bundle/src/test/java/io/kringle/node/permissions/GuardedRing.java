@@ -1,5 +1,7 @@
 package io.kringle.node.permissions;
 
+import io.kringle.testing.SimulatedRingBuilder;
+import java.util.function.UnaryOperator;
 import io.kringle.Kringle;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
@@ -56,8 +58,12 @@ final class GuardedRing implements AutoCloseable {
   private final Map<String, Disk> disks = new HashMap<>();
 
   GuardedRing() {
+    this(UnaryOperator.identity());
+  }
+
+  GuardedRing(UnaryOperator<SimulatedRingBuilder<Kringle>> settings) {
     ring =
-        SimulatedRing.builder()
+        settings.apply(SimulatedRing.builder())
             .nodes(1)
             .inlineHandlers()
             .beforeJoin(this::installBlobs)

@@ -2,6 +2,8 @@ package io.kringle.node.permissions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.kringle.GroupOptions;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.Schedule;
@@ -47,7 +49,7 @@ final class TokenSharesTest {
           "TOPIC_INDEX", "keeps nothing in memory",
           "CACHES", "keeps entries on disk; TokenSharesHttpTest floods their names");
 
-  private final GuardedRing guarded = new GuardedRing();
+  private final GuardedRing guarded = new GuardedRing(ring -> ring.set("topics.max-topics", "16"));
 
   /** A way to take leader memory, with a new name each time. */
   enum Flood {
@@ -155,6 +157,25 @@ final class TokenSharesTest {
 
     assertOthersHaveRoom();
     assertHealthNamesGreedy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void subscribersAndGroupsOfOneTokenLeaveRoomForOthers(boolean inGroups) {
+    BiFunction<Kringle, String, CompletionStage<?>> consume =
+        (node, name) ->
+            inGroups
+                ? node.topics().join("topic", name, message -> {}, GroupOptions.DEFAULT)
+                : node.topics().subscribe(name, message -> {});
+    // Each client has the same maximum as the member.
+    for (Kringle client : List.of(guarded.client(GREEDY), guarded.client(GREEDY))) {
+      for (int i = 0; i < 10; i++) {
+        consume.apply(client, client.id() + i);
+      }
+    }
+    guarded.run(Duration.ofSeconds(2));
+
+    assertThat(guarded.get(consume.apply(guarded.client(MODEST), "modest"))).isNotNull();
   }
 
   private String untilRejected(Function<String, CompletionStage<?>> store) {

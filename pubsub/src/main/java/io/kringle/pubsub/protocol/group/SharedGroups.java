@@ -1,5 +1,8 @@
 package io.kringle.pubsub.protocol.group;
 
+import java.util.HashMap;
+import java.util.Objects;
+import io.kringle.common.FairShare;
 import io.kringle.GroupOptions;
 import io.kringle.common.Failure;
 import io.kringle.common.HeapShares;
@@ -46,13 +49,20 @@ public final class SharedGroups {
   private final TopicOperations topics;
   private final Map<GroupName, GroupDispatcher> dispatchers = new LinkedHashMap<>();
   private final Map<Long, GroupMember> members = new LinkedHashMap<>();
-  private long reservedBytes;
+
+  /** The token of the first member of each dispatcher. */
+  private final Map<GroupName, String> tokens = new HashMap<>();
+
+  /** The dispatchers and their reserved bytes. */
+  private final FairShare shares;
+
   private long numbers;
   private boolean ticking;
 
   public SharedGroups(TopicsContext context, TopicOperations topics) {
     this.context = context;
     this.topics = topics;
+    this.shares = FairShare.ofStored(context.config().maxTopics(), maxBytes());
     this.numbers = context.world().random().nextLong() >>> 2;
     context.routing().onDeliver(MemberReport.class, this::onReport);
     context
@@ -118,16 +128,19 @@ public final class SharedGroups {
     GroupDispatcher known = dispatchers.get(report.name());
     if (known != null) {
       known.report(report, responder);
-    } else if (dispatchers.size() >= context.config().maxTopics()
-        || freeBytes() < bytesOf(MIN_WINDOW)) {
+      return;
+    }
+    String token = context.tokenOf(report.node());
+    if (!shares.admits(token) || freeBytes() < bytesOf(MIN_WINDOW)) {
       responder.fail(
           Failure.Kind.OVERLOADED,
           context.self()
               + " already leads the maximum number of consumer groups for its heap and"
-              + " limits");
+              + " limits, or the token has had its share of them");
     } else {
       int window = nextWindow();
-      reservedBytes += bytesOf(window);
+      tokens.put(report.name(), token);
+      shares.add(token, 1, bytesOf(window));
       GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name(), window);
       dispatchers.put(report.name(), dispatcher);
       dispatcher.report(report, responder);
@@ -136,13 +149,17 @@ public final class SharedGroups {
     }
   }
 
+  private long maxBytes() {
+    return HeapShares.CONSUMER_GROUPS.of(context.world().maxHeapBytes());
+  }
+
   private long freeBytes() {
-    return HeapShares.CONSUMER_GROUPS.of(context.world().maxHeapBytes()) - reservedBytes;
+    return maxBytes() - shares.bytes();
   }
 
   /** The later half of the memory is left for groups with the smallest window. */
   private int nextWindow() {
-    long share = (freeBytes() - reservedBytes) / 2 / FRACTION / MESSAGE_BYTES;
+    long share = (freeBytes() - shares.bytes()) / 2 / FRACTION / MESSAGE_BYTES;
     return (int) Math.max(MIN_WINDOW, Math.min(CommittedOffset.WINDOW, share));
   }
 
@@ -166,7 +183,7 @@ public final class SharedGroups {
       GroupDispatcher dispatcher = dispatchers.get(name);
       if (dispatcher != null && !dispatcher.tick()) {
         dispatchers.remove(name);
-        reservedBytes -= bytesOf(dispatcher.window());
+        shares.add(Objects.requireNonNull(tokens.remove(name)), -1, -bytesOf(dispatcher.window()));
       }
     }
     ticking = false;

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.support;
 
+import io.kringle.common.access.Grant;
 import io.kringle.Retention;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
@@ -40,6 +41,13 @@ public record TopicsContext(
 
   public boolean isSelf(Id id) {
     return ring.self().id().equals(id);
+  }
+
+  /** Returns the token that is charged for what a peer asks for. A member has none. */
+  public String tokenOf(Peer peer) {
+    Grant grant = world.links().grant(peer);
+    // Otherwise a client could escape its share by closing its connection behind a request.
+    return peer.isClient() && grant.equals(Grant.NOTHING) ? "of a disconnected client" : grant.label();
   }
 
   public Timer after(Duration delay, Runnable task) {

@@ -1,5 +1,7 @@
 package io.kringle.pubsub.protocol.tree;
 
+import java.util.Objects;
+import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the topics that this node takes part in, and notifies them when the ring or their stored
  * messages change. There are at most {@link TopicsConfig#maxTopics} topics, in a share of the heap.
+ * A topic counts for the token of the client that has brought it here.
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */
@@ -30,12 +33,15 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   private final RootLoader loader;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
   private final Map<Id, TopicNode> byKey = new HashMap<>();
+  private final Map<String, String> tokens = new HashMap<>();
+  private final FairShare shares;
   private boolean ticking;
 
   public TopicTable(TopicsContext context, DurableSubscriptions durables) {
     this.durables = durables;
     this.context = context;
     this.loader = new RootLoader(context.ledgers());
+    this.shares = FairShare.ofStored(capacity(), Long.MAX_VALUE);
   }
 
   public @Nullable TopicNode find(String name) {
@@ -51,15 +57,17 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     return topics.size();
   }
 
-  /** Returns null if the topic is new and the table is full. */
-  public @Nullable TopicNode findOrCreate(String name) {
+  /** Returns null if the topic is new and the table, or the token's share of it, is full. */
+  public @Nullable TopicNode findOrCreate(String name, String token) {
     TopicNode known = topics.get(name);
-    if (known != null || topics.size() >= capacity()) {
+    if (known != null || !shares.admits(token)) {
       return known;
     }
     TopicNode topic = new TopicNode(context, durables, loader, name);
     topics.put(name, topic);
     byKey.put(topic.key(), topic);
+    tokens.put(name, token);
+    shares.add(token, 1, 0);
     tickLater();
     return topic;
   }
@@ -87,6 +95,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
         topic.end();
         topics.remove(topic.name());
         byKey.remove(topic.key());
+        shares.add(Objects.requireNonNull(tokens.remove(topic.name())), -1, 0);
       }
     }
     ticking = false;

@@ -47,7 +47,7 @@ public record TreeJoins(TopicsContext context, TopicTable topics) {
     if (passes || context.isSelf(join.child().id()) || context.self().isClient()) {
       return false;
     }
-    TopicNode topic = topics.findOrCreate(join.topic());
+    TopicNode topic = topics.findOrCreate(join.topic(), context.tokenOf(join.child()));
     if (topic == null) {
       return false;
     }
