@@ -1,6 +1,5 @@
 package io.kringle.pubsub.protocol;
 
-import io.kringle.common.FairShare;
 import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
 import io.kringle.ManycastReplies;
@@ -12,6 +11,7 @@ import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;

@@ -1,7 +1,5 @@
 package io.kringle.node.permissions;
 
-import io.kringle.testing.SimulatedRingBuilder;
-import java.util.function.UnaryOperator;
 import io.kringle.Kringle;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
@@ -26,6 +24,7 @@ import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.SimulatedRingBuilder;
 import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -37,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** A simulated member with all features, and clients with tokens whose messages are recorded. */
 final class GuardedRing implements AutoCloseable {
@@ -63,7 +63,8 @@ final class GuardedRing implements AutoCloseable {
 
   GuardedRing(UnaryOperator<SimulatedRingBuilder<Kringle>> settings) {
     ring =
-        settings.apply(SimulatedRing.builder())
+        settings
+            .apply(SimulatedRing.builder())
             .nodes(1)
             .inlineHandlers()
             .beforeJoin(this::installBlobs)

@@ -2,9 +2,8 @@ package io.kringle.node.permissions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.kringle.GroupOptions;
 import io.kringle.BlobOptions;
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.Schedule;
 import io.kringle.common.access.GatewayCallers;
@@ -31,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever one token stores, other tokens can still store everything. */
 final class TokenSharesTest {

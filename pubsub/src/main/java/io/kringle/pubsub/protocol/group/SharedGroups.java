@@ -1,10 +1,8 @@
 package io.kringle.pubsub.protocol.group;
 
-import java.util.HashMap;
-import java.util.Objects;
-import io.kringle.common.FairShare;
 import io.kringle.GroupOptions;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
@@ -22,9 +20,11 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 

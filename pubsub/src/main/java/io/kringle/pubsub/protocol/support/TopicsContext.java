@@ -1,12 +1,12 @@
 package io.kringle.pubsub.protocol.support;
 
-import io.kringle.common.access.Grant;
 import io.kringle.Retention;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.common.access.Grant;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
@@ -47,7 +47,9 @@ public record TopicsContext(
   public String tokenOf(Peer peer) {
     Grant grant = world.links().grant(peer);
     // Otherwise a client could escape its share by closing its connection behind a request.
-    return peer.isClient() && grant.equals(Grant.NOTHING) ? "of a disconnected client" : grant.label();
+    return peer.isClient() && grant.equals(Grant.NOTHING)
+        ? "of a disconnected client"
+        : grant.label();
   }
 
   public Timer after(Duration delay, Runnable task) {

@@ -1,6 +1,5 @@
 package io.kringle.pubsub.protocol.tree;
 
-import java.util.Objects;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

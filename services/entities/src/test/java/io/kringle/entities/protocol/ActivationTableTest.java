@@ -6,7 +6,6 @@ import io.kringle.common.HeapShares;
 import io.kringle.common.Timer;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
-import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.ring.Message;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;
@@ -40,7 +39,7 @@ final class ActivationTableTest {
     }
 
     @Override
-    void invoke(Invoke request, Consumer<Message> respond) {}
+    void invoke(QueuedCommand command, Consumer<Message> respond) {}
 
     @Override
     void stop() {}
