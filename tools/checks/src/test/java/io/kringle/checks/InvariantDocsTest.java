@@ -40,6 +40,8 @@ final class InvariantDocsTest {
           "Flux",
           "HttpSession",
           "HttpSessionListener",
+          "JdbcTemplate",
+          "JsonNode",
           "KeepAliveLockProvider",
           "LockException",
           "LockExtender",
