@@ -28,7 +28,6 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -292,7 +291,7 @@ record LiveStore(
             function.details()::exception,
             (stack, done) ->
                 values.apply(stack).update(key, function.on(updates, calls, stack), options, done));
-    Demand.whenCancelled(call, () -> function.isCancelled().set(true));
+    calls.whenCancelled(call, () -> function.isCancelled().set(true));
     return call.onLoop()
         .thenApply(
             updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
@@ -311,7 +310,7 @@ record LiveStore(
                   runs::exception,
                   (stack, done) ->
                       values.apply(stack).transact(runs.on(transactions, stack), done));
-          Demand.whenCancelled(call, runs::cancel);
+          calls.whenCancelled(call, runs::cancel);
           return call.onLoop().thenApply(TransactionBody.Committed::result);
         });
   }

@@ -13,7 +13,6 @@ import io.kringle.StoreWrite;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.admission.CallWindows;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +46,7 @@ final class PrefixDeletion {
         () -> {
           PrefixDeletion deletion = new PrefixDeletion(store, options, allPages);
           KringleFuture<DeletedPage> result = calls.expose(deletion.start());
-          Demand.whenCancelled(result, deletion::cancel);
+          calls.whenCancelled(result, deletion::cancel);
           return result;
         });
   }

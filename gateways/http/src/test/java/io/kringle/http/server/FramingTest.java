@@ -5,6 +5,7 @@ import static io.kringle.http.server.TestServer.statuses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.kringle.spi.InternalThread;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpObject;
@@ -29,6 +30,12 @@ class FramingTest {
   @AfterEach
   void stop() throws IOException {
     server.close();
+  }
+
+  @Test
+  void routesRunOnAThreadWhoseCallbacksStayOnTheEventLoop() throws IOException {
+    assertThat(TestServer.statuses(server.connect(LAST))).containsExactly(200);
+    assertThat(server.threads).singleElement().isInstanceOf(InternalThread.class);
   }
 
   static Stream<Arguments> invalid() {

@@ -32,6 +32,9 @@ final class TestServer implements RequestHandler, AutoCloseable {
   /** The target of each request, followed by its body. */
   final BlockingQueue<String> executed = new LinkedBlockingQueue<>();
 
+  /** The thread on which each request has begun. */
+  final BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
+
   /** The response to {@code /long}, which has no timeout. */
   final CompletableFuture<Response> longResponse = new CompletableFuture<>();
 
@@ -75,6 +78,7 @@ final class TestServer implements RequestHandler, AutoCloseable {
   @Override
   public CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
+    threads.add(Thread.currentThread());
     StringBuilder request = new StringBuilder(head.uri());
     return body.read(part -> request.append(part.toString(ISO_8859_1)))
         .thenRunAsync(() -> executed.add(request.toString()), thread)

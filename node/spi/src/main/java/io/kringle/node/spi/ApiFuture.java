@@ -2,9 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.KringleFuture;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,16 +50,9 @@ final class ApiFuture<T> extends ForwardingStage<T> {
     this.continuation = continuation;
   }
 
-  /** Returns the stage that has the outcome first, for an observer that is no application code. */
-  static <T> CompletionStage<T> unwrap(CompletionStage<T> stage) {
-    return stage instanceof ApiFuture<T> future ? future.source : stage;
-  }
-
-  /** Unwraps the result of a function, because the composed stage has a relay of its own. */
-  static <A, U> Function<A, CompletionStage<U>> unwrapping(
-      Function<? super A, ? extends CompletionStage<U>> function) {
-    Objects.requireNonNull(function, "the function is null");
-    return argument -> unwrap(function.apply(argument));
+  @Override
+  CompletableFuture<T> source() {
+    return source;
   }
 
   @Override

@@ -33,7 +33,7 @@ final class Continuation<T> {
 
   /** Returns the future of the whole operation. Call it once. */
   <U> ApiFuture<U> continueWith(Function<? super T, ? extends CompletionStage<U>> rest) {
-    NodeFuture<U> whole = taken.thenCompose(ApiFuture.unwrapping(rest));
+    NodeFuture<U> whole = taken.thenCompose(ForwardingStage.unwrapping(rest));
     if (result.isDone() && !callbacks.isOnLoop()) {
       take();
     } else {

@@ -1,6 +1,5 @@
 package io.kringle.node.spi;
 
-import io.kringle.KringleFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +47,8 @@ public final class Demand {
     return isCancelled;
   }
 
-  /**
-   * Sets the only listener for the cancellation of a call that the application does not hold yet.
-   * It runs on the thread that cancels, and must not block.
-   */
-  public static void whenCancelled(KringleFuture<?> call, Runnable action) {
-    ((NodeFuture<?>) ApiFuture.unwrap(call)).demand.onCancel = action;
+  void whenCancelled(Runnable action) {
+    onCancel = action;
   }
 
   /** Passes the demand on to another stage, now or when it is raised. */

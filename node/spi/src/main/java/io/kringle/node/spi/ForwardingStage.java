@@ -1,6 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.KringleFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -13,6 +14,21 @@ import java.util.function.Function;
  * Expresses every method of a stage through the two ways in which {@link ApiFuture} derives one.
  */
 abstract class ForwardingStage<T> implements KringleFuture<T> {
+
+  /** Returns the future that has the outcome first. */
+  abstract CompletableFuture<T> source();
+
+  /** Returns the stage that has the outcome first, for an observer that is no application code. */
+  static <T> CompletionStage<T> unwrap(CompletionStage<T> stage) {
+    return stage instanceof ForwardingStage<T> future ? future.source() : stage;
+  }
+
+  /** Unwraps the result of a function, because the composed stage has a relay of its own. */
+  static <A, U> Function<A, CompletionStage<U>> unwrapping(
+      Function<? super A, ? extends CompletionStage<U>> function) {
+    Objects.requireNonNull(function, "the function is null");
+    return argument -> unwrap(function.apply(argument));
+  }
 
   /** Derives a stage that is completed by the thread of its callback, or of an earlier one. */
   abstract <U> KringleFuture<U> derive(Function<CompletableFuture<T>, CompletableFuture<U>> method);
@@ -117,37 +133,37 @@ abstract class ForwardingStage<T> implements KringleFuture<T> {
   @Override
   public <U> KringleFuture<U> thenCompose(
       Function<? super T, ? extends CompletionStage<U>> function) {
-    return link(stage -> stage.thenCompose(ApiFuture.unwrapping(function)));
+    return link(stage -> stage.thenCompose(unwrapping(function)));
   }
 
   @Override
   public <U> KringleFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> function) {
-    return link(stage -> stage.thenComposeAsync(ApiFuture.unwrapping(function)));
+    return link(stage -> stage.thenComposeAsync(unwrapping(function)));
   }
 
   @Override
   public <U> KringleFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
-    return link(stage -> stage.thenComposeAsync(ApiFuture.unwrapping(function), executor));
+    return link(stage -> stage.thenComposeAsync(unwrapping(function), executor));
   }
 
   @Override
   public KringleFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return link(stage -> stage.exceptionallyCompose(ApiFuture.unwrapping(function)));
+    return link(stage -> stage.exceptionallyCompose(unwrapping(function)));
   }
 
   @Override
   public KringleFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return link(stage -> stage.exceptionallyComposeAsync(ApiFuture.unwrapping(function)));
+    return link(stage -> stage.exceptionallyComposeAsync(unwrapping(function)));
   }
 
   @Override
   public KringleFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> function, Executor executor) {
-    return link(stage -> stage.exceptionallyComposeAsync(ApiFuture.unwrapping(function), executor));
+    return link(stage -> stage.exceptionallyComposeAsync(unwrapping(function), executor));
   }
 
   @Override

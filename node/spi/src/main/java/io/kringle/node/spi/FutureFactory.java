@@ -77,6 +77,14 @@ abstract class FutureFactory {
     }
   }
 
+  /**
+   * Sets the only listener for the cancellation of a call that the application does not hold yet.
+   * It runs on the thread that cancels, and must not block.
+   */
+  public void whenCancelled(KringleFuture<?> call, Runnable action) {
+    ((NodeFuture<?>) ForwardingStage.unwrap(call)).demand.whenCancelled(action);
+  }
+
   /** Returns a failed future for a method of the Java API. */
   public <T> KringleFuture<T> failed(KringleException failure) {
     return expose(CompletableFuture.failedFuture(failure));

@@ -41,7 +41,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
 
   /** Completes this future with the outcome of a stage, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> stage) {
-    CompletionStage<T> source = ApiFuture.unwrap(stage);
+    CompletionStage<T> source = ForwardingStage.unwrap(stage);
     ownership = ownershipOf(source);
     addReaders(source, 1);
     passDemand(source);
@@ -59,7 +59,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
    */
   public NodeFuture<T> own(
       CompletionStage<T> stage, Consumer<? super T> release, Runnable withdraw) {
-    CompletionStage<T> source = ApiFuture.unwrap(stage);
+    CompletionStage<T> source = ForwardingStage.unwrap(stage);
     Ownership.Resource<T> resource = new Ownership.Resource<>(this, release);
     AtomicBoolean hasArrived = new AtomicBoolean();
     observe(
@@ -121,7 +121,7 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
 
   /** Returns the future through which the callbacks of this one depend on another stage. */
   private static <U> CompletionStage<U> dependency(CompletionStage<U> stage) {
-    return stage instanceof ApiFuture<U> ? stage.toCompletableFuture() : stage;
+    return stage instanceof ForwardingStage<U> ? stage.toCompletableFuture() : stage;
   }
 
   private void passDemand(CompletionStage<?> awaited) {

@@ -14,7 +14,6 @@ import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -75,7 +74,7 @@ final class OutgoingCommands {
                           outcome -> done.accept(outcome.then(response::reply)));
               var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
             });
-    Demand.whenCancelled(result, () -> cancelled.complete(null));
+    calls.whenCancelled(result, () -> cancelled.complete(null));
     var unused =
         result
             .onLoop()
