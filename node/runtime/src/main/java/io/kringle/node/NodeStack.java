@@ -145,7 +145,9 @@ public final class NodeStack implements ProtocolStack {
     ring.listen(unreachable);
     router = new Router(network, codec, ring, RouterConfig.DEFAULT, config.defence());
     world = router.enableRelay(new Relayed());
-    windows = new CallWindows(world, config.features().find(RequestLimits.class));
+    windows =
+        new CallWindows(
+            world, config.features().find(RequestLimits.class).map(RequestLimits::timeout));
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);

@@ -216,7 +216,7 @@ public final class CallQueue extends FutureFactory {
       Function<Failure, KringleException> exception,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     Demand demand = new Demand();
-    BiConsumer<ProtocolStack, Consumer<Result<T>>> paced = lane.pace(request, demand::isCancelled);
+    BiConsumer<ProtocolStack, Consumer<Result<T>>> paced = demand.pace(lane, request);
     return ask(
         operation == null ? paced : times.timed(operation, nanos, paced), limit, exception, demand);
   }

@@ -1,5 +1,10 @@
 package io.kringle.node.spi;
 
+import io.kringle.common.Result;
+import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.node.spi.admission.Lane;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +48,20 @@ public final class Demand {
     }
   }
 
-  boolean isCancelled() {
-    return isCancelled;
+  /** Returns an operation that waits for its window, and does not begin once it is cancelled. */
+  <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> pace(
+      Lane lane, BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
+    return (stack, done) -> {
+      if (isCancelled) {
+        done.accept(Result.failed(CallWindows.CANCELLED));
+      } else if (lane.name().isEmpty()) {
+        operation.accept(stack, done);
+      } else {
+        stack
+            .windows()
+            .enter(lane, () -> isCancelled, ended -> operation.accept(stack, ended), done);
+      }
+    };
   }
 
   void whenCancelled(Runnable action) {

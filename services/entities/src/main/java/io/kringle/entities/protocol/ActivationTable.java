@@ -145,9 +145,10 @@ final class ActivationTable {
     active.values().stream().filter(isUnwanted).toList().forEach(this::stop);
   }
 
-  void stopDurable(EntityId entity) {
-    if (use(entity) instanceof DurableActivation durable) {
-      stop(durable);
+  void stopIf(EntityId entity, Predicate<Activation> isUnwanted) {
+    Activation found = use(entity);
+    if (found != null && isUnwanted.test(found)) {
+      stop(found);
     }
   }
 

@@ -91,7 +91,7 @@ final class Maintenance {
         respond,
         done -> {
           changing.add(entity);
-          host.table().stopDurable(entity);
+          host.table().stopIf(entity, DurableActivation.class::isInstance);
           attempt(
               request,
               0,

@@ -62,7 +62,13 @@ final class DurableCommandsTest extends AccountRing {
     ring.reorder(0.2);
     ring.duplicate(0.1);
     ring.lose(0.02);
-    deposit(other("ann"), 1, 60).forEach(this::get);
+    // Each lost or overtaken command stalls those behind it, for how long depends on the seed.
+    IntStream.rangeClosed(1, 60)
+        .mapToObj(
+            amount ->
+                account(other("ann"), "ann").ask(new Deposit(amount), CallOptions.timeout(LIMIT)))
+        .toList()
+        .forEach(this::get);
     assertThat(stored(0, "ann").orElseThrow().deposits()).isEqualTo(upTo(60));
   }
 

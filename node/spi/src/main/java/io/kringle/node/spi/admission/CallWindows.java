@@ -4,7 +4,6 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
-import io.kringle.node.spi.RequestLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,9 +41,9 @@ public final class CallWindows {
   private final Map<String, Window> windows = new HashMap<>();
 
   /** Creates the windows of one instance of a node. */
-  public CallWindows(Scheduler scheduler, Optional<RequestLimits> limits) {
+  public CallWindows(Scheduler scheduler, Optional<Duration> storeTimeout) {
     this.scheduler = scheduler;
-    defaultTimeout = limits.map(RequestLimits::timeout).orElse(TIMEOUT_WITHOUT_STORE);
+    defaultTimeout = storeTimeout.orElse(TIMEOUT_WITHOUT_STORE);
   }
 
   /**
@@ -52,7 +51,7 @@ public final class CallWindows {
    *
    * @param done runs exactly once
    */
-  <T> void enter(
+  public <T> void enter(
       Lane lane,
       BooleanSupplier isCancelled,
       Consumer<Consumer<Result<T>>> operation,

@@ -1,11 +1,6 @@
 package io.kringle.node.spi.admission;
 
-import io.kringle.common.Result;
-import io.kringle.node.spi.ProtocolStack;
 import java.time.Duration;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,19 +27,5 @@ public record Lane(
   /** Returns the lane of a kind of operation that has its own timeout. */
   public static Lane of(String name, Duration timeout) {
     return new Lane(name, null, timeout, false);
-  }
-
-  /** Returns an operation that waits for its window, and does not begin once it is cancelled. */
-  public <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> pace(
-      BiConsumer<ProtocolStack, Consumer<Result<T>>> operation, BooleanSupplier isCancelled) {
-    return (stack, done) -> {
-      if (isCancelled.getAsBoolean()) {
-        done.accept(Result.failed(CallWindows.CANCELLED));
-      } else if (name.isEmpty()) {
-        operation.accept(stack, done);
-      } else {
-        stack.windows().enter(this, isCancelled, ended -> operation.accept(stack, ended), done);
-      }
-    };
   }
 }
