@@ -33,7 +33,9 @@ final class Continuation<T> {
 
   /** Returns the future of the whole operation. Call it once. */
   <U> ApiFuture<U> continueWith(Function<? super T, ? extends CompletionStage<U>> rest) {
-    NodeFuture<U> whole = taken.thenCompose(ForwardingStage.unwrapping(rest));
+    NodeFuture<U> whole =
+        new NodeFuture<U>(result.waiter)
+            .followUnwrapped(taken.thenCompose(ForwardingStage.unwrapping(rest)));
     if (result.isDone() && !callbacks.isOnLoop()) {
       take();
     } else {

@@ -50,7 +50,9 @@ abstract class FutureFactory {
   /** Like {@link #applyOffLoop}, for a function that reads values of a type with its codec. */
   public <T, U> KringleFuture<U> decode(
       KringleFuture<T> source, PayloadType<?> type, Function<? super T, ? extends U> read) {
-    return type.isRaw() ? source.onLoop().thenApply(read) : applyOffLoop(source, read);
+    return type.isRaw()
+        ? forApi(new NodeFuture<U>(waiter()).followUnwrapped(source.onLoop().thenApply(read)))
+        : applyOffLoop(source, read);
   }
 
   /** Like {@link #expose}, for a result that must be closed; see {@link NodeFuture#own}. */

@@ -1,10 +1,12 @@
 package io.kringle.node.spi;
 
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -41,11 +43,28 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
 
   /** Completes this future with the outcome of a stage, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> stage) {
+    return follow(stage, this::settle);
+  }
+
+  /** Like {@link #follow}, and fails with the operation's own exception instead of a wrapper. */
+  NodeFuture<T> followUnwrapped(CompletionStage<T> stage) {
+    return follow(
+        stage,
+        (value, failure) ->
+            settle(
+                value,
+                failure instanceof CompletionException
+                        && failure.getCause() instanceof KringleException own
+                    ? own
+                    : failure));
+  }
+
+  private NodeFuture<T> follow(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {
     CompletionStage<T> source = ForwardingStage.unwrap(stage);
     ownership = ownershipOf(source);
     addReaders(source, 1);
     passDemand(source);
-    observe(source, this::settle);
+    observe(source, observer);
     return this;
   }
 
