@@ -89,6 +89,9 @@ public interface ArcStorage extends StorageReader {
   /** Asks an engine that frees deleted data lazily to do so now, if it has the space for that. */
   default void reclaim() {}
 
+  /** Tells such an engine whether writes are rejected for space although its own is not low. */
+  default void setShortOfSpace(boolean isShort) {}
+
   /**
    * Returns the sequence number of the latest durable change. It grows with every commit, also
    * across restarts, so a lower number than before reveals an old copy or lost writes.

@@ -2,6 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -235,11 +236,17 @@ public interface ItemCollections {
    * @param addsData whether the change brings new data, such as a task, and so is rejected when
    *     space is low. A change that only advances existing data must not be: it is how space is
    *     freed
+   * @param token the label of the token whose share of the space the new data takes
    */
-  record Change(List<Item> puts, List<String> removed, boolean addsData) {
+  record Change(List<Item> puts, List<String> removed, boolean addsData, String token) {
     public Change {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);
+    }
+
+    /** Creates a change that is charged to no token. */
+    public Change(List<Item> puts, List<String> removed, boolean addsData) {
+      this(puts, removed, addsData, FairShare.ANONYMOUS);
     }
 
     /** Creates a change that only advances existing data. */

@@ -14,11 +14,24 @@ import java.util.function.Supplier;
  * threads and batches before it is sent. If two tokens change one resource at the same time, the
  * later one is charged for both.
  *
- * <p>Holds one entry for each request in progress. Thread-safe.
+ * <p>Holds one entry for each resource of a request in progress. Thread-safe.
  */
 public final class GatewayCallers {
   /** Invariant: no list is empty. Guarded by this. */
   private final Map<String, List<String>> tokens = new HashMap<>();
+
+  /** Whether {@link #tokens} is empty, for readers that must not pay for the lock. */
+  private volatile boolean isIdle = true;
+
+  /** Returns the resource of a record. */
+  public static String record(String key) {
+    return "kv/" + key;
+  }
+
+  /** Returns the resource of a topic. */
+  public static String topic(String name) {
+    return "topics/" + name;
+  }
 
   /**
    * Runs an operation for a caller, and returns its result.
@@ -27,28 +40,45 @@ public final class GatewayCallers {
    */
   public <T> CompletionStage<T> run(
       Grant caller, String resource, Supplier<CompletionStage<T>> operation) {
+    return run(caller, List.of(resource), operation);
+  }
+
+  /** Runs an operation that changes several resources. */
+  public <T> CompletionStage<T> run(
+      Grant caller, List<String> resources, Supplier<CompletionStage<T>> operation) {
     String token = caller.label();
-    begin(resource, token);
+    if (token.equals(FairShare.ANONYMOUS)) {
+      return operation.get();
+    }
+    resources.forEach(resource -> begin(resource, token));
+    Runnable end = () -> resources.forEach(resource -> end(resource, token));
     boolean hasStarted = false;
     try {
       CompletionStage<T> result = operation.get();
-      var unused = result.whenComplete((value, failure) -> end(resource, token));
+      var unused = result.whenComplete((value, failure) -> end.run());
       hasStarted = true;
       return result;
     } finally {
       if (!hasStarted) {
-        end(resource, token);
+        end.run();
       }
     }
   }
 
   private synchronized void begin(String resource, String token) {
     tokens.computeIfAbsent(resource, none -> new ArrayList<>()).add(token);
+    isIdle = false;
   }
 
   private synchronized void end(String resource, String token) {
     tokens.computeIfPresent(
         resource, (same, all) -> all.remove(token) && all.isEmpty() ? null : all);
+    isIdle = tokens.isEmpty();
+  }
+
+  /** Returns whether no token is changing anything. */
+  public boolean isIdle() {
+    return isIdle;
   }
 
   /** Returns the {@linkplain Grant#label label} of the token that is changing a resource. */

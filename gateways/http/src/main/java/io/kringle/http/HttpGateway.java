@@ -1,12 +1,12 @@
 package io.kringle.http;
 
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteContext;
-import io.kringle.http.route.Scope;
 import io.kringle.http.route.Turns;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Checks each HTTP request and dispatches it to its route. Runs on the threads of the HTTP server,
@@ -99,12 +100,17 @@ final class HttpGateway implements RequestHandler {
   }
 
   private static CompletionStage<Response> call(Route route, Request request) {
-    if (route.method().equals(HttpMethod.GET) || route.permission().scope() != Scope.NAME) {
-      return route.handler().apply(request);
+    Supplier<CompletionStage<Response>> handler = () -> route.handler().apply(request);
+    if (route.method().equals(HttpMethod.GET) || route.permission().isAnonymous()) {
+      return handler.get();
     }
-    String resource =
-        route.path().segments().get(1) + "/" + route.path().variable(0, request.path());
-    return request.charging(resource, () -> route.handler().apply(request));
+    Supplier<String> name = () -> route.path().variable(0, request.path());
+    return switch (route.permission().scope()) {
+      case NAME -> request.charging(route.path().segments().get(1) + "/" + name.get(), handler);
+      case KEY -> request.charging(GatewayCallers.record(name.get()), handler);
+      case TOPIC -> request.charging(GatewayCallers.topic(name.get()), handler);
+      case QUERY, HANDLER, RING -> handler.get();
+    };
   }
 
   private static boolean isListing(Route route) {

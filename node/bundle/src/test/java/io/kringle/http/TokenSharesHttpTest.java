@@ -4,6 +4,7 @@ import static io.kringle.fixtures.GatewayFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.io.IOException;
@@ -14,10 +15,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a caller stores over HTTP is charged to its token, even if that has no prefixes. */
 final class TokenSharesHttpTest {
@@ -45,12 +49,17 @@ final class TokenSharesHttpTest {
   }
 
   private static HttpResponse<String> send(String token, String method, String path, String body) {
+    return Await.join(sendAsync(token, method, path, body));
+  }
+
+  private static CompletableFuture<HttpResponse<String>> sendAsync(
+      String token, String method, String path, String body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
             .header("Authorization", "Bearer " + token)
             .method(method, BodyPublishers.ofString(body))
             .build();
-    return Await.join(GatewayFixture.CLIENT.sendAsync(request, BodyHandlers.ofString()));
+    return GatewayFixture.CLIENT.sendAsync(request, BodyHandlers.ofString());
   }
 
   @Test
@@ -65,6 +74,37 @@ final class TokenSharesHttpTest {
     assertThat(send(admin, "PUT", "/v1/caches/prices/key", "x").statusCode()).isEqualTo(204);
     assertThat(send(admin, "GET", "/healthz", "").body())
         .containsPattern("the token 'greedy' \\(\\w+\\) holds the most names of caches, 75 %");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kv/a/b | PUT | /v1/kv/a/b | x
+          kv/n | POST | /v1/counters/n | ''
+          kv/k | POST | /v1/kv:batch | {"operations": [{"put": "k", "value": "x"}]}
+          kv/t | POST | /v1/transactions | {"then": [{"put": "t", "value": "x"}]}
+          topics/news | POST | /v1/topics/news | x
+          """)
+  void aWriteIsChargedToItsTokenWhileItRuns(
+      String resource, String method, String path, String body) {
+    GatewayCallers callers = node.feature(GatewayCallers.class);
+
+    Await.await()
+        .until(
+            () -> {
+              var response = sendAsync(admin, method, path, body);
+              boolean isCharged = false;
+              while (!isCharged && !response.isDone()) {
+                isCharged = !callers.tokenOf(resource).isEmpty();
+                Thread.onSpinWait();
+              }
+              assertThat(Await.join(response).statusCode()).isBetween(200, 204);
+              return isCharged;
+            });
+
+    Await.await().until(callers::isIdle);
   }
 
   @Test

@@ -188,9 +188,9 @@ public final class NodeStack implements ProtocolStack {
   }
 
   private String tokenOf(Message request) {
-    return request instanceof ChargedRequest charged
-        ? callers.tokenOf(charged.target())
-        : FairShare.ANONYMOUS;
+    return callers.isIdle()
+        ? FairShare.ANONYMOUS
+        : ChargedRequest.targetOf(request).map(callers::tokenOf).orElse(FairShare.ANONYMOUS);
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Handles HTTP requests with many store operations ({@code /v1/kv:batch}). Each operation has its
@@ -45,7 +46,10 @@ final class BatchHandler {
               parse(RequestJson.parse(body, StoreJson.Batch.class).operations());
           operations.forEach(operation -> operation.authorize(request.caller()));
           long reads = operations.stream().filter(KeyOperation::isRead).count();
-          return BulkReads.run(request, reads, () -> run(store, operations));
+          Stream<String> written =
+              operations.stream().filter(each -> !each.isRead()).map(KeyOperation::key);
+          return BulkReads.run(
+              request, reads, () -> request.chargingKeys(written, () -> run(store, operations)));
         });
   }
 

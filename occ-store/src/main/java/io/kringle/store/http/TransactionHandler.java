@@ -65,7 +65,12 @@ final class TransactionHandler {
           json.then().orElse(List.of()).forEach(transaction::addOperation);
           transaction.authorize(request.caller());
           int reads = transaction.versions.size() + transaction.storedReads.size();
-          return BulkReads.run(request, reads, () -> transaction.commit(store));
+          return BulkReads.run(
+              request,
+              reads,
+              () ->
+                  request.chargingKeys(
+                      transaction.writtenKeys.stream(), () -> transaction.commit(store)));
         });
   }
 

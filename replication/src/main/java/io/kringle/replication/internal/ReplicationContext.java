@@ -60,6 +60,7 @@ public final class ReplicationContext {
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final Callers callers = new Callers();
+  public final SpaceShares spaceShares = new SpaceShares();
   public final RemovedReplicas removedReplicas;
   public final MemberLiveness liveness;
   public final MemberDisks memberDisks;
@@ -163,9 +164,15 @@ public final class ReplicationContext {
 
   public void setSpace(StorageSpace measured) {
     space = measured;
-    if (measured.isLow()) {
+    spaceShares.measured(measured);
+    if (isSpaceLow()) {
       noteLowSpace();
     }
+  }
+
+  /** Whether this node should release what it keeps only as an optimization. */
+  public boolean isSpaceLow() {
+    return space.isLow() || spaceShares.isShort();
   }
 
   /** Notes that this node, or a member of an arc that it leads, is low on space. */

@@ -2,7 +2,9 @@ package io.kringle.replication.messages;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
@@ -33,8 +35,10 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param ops one operation id per payload
    * @param at the required number of the first item, or {@link #ANYWHERE}
    * @param born as in {@link RecordMessage.WriteRequest}, for all items
+   * @param token as in {@link CollectionMessage.CollectionRequest}
    */
-  record Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born)
+  record Add(
+      LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born, String token)
       implements LedgerMessage, ByName, Mutation, SentOnce {
     public static final long ANYWHERE = 0;
 
@@ -44,11 +48,22 @@ public sealed interface LedgerMessage extends ClientMessage {
       ops = List.copyOf(ops);
       payloads = List.copyOf(payloads);
       FieldRanges.items(ops, payloads);
+      Grant.checkLabel(token);
+    }
+
+    /** Creates a request in the sender's own name. */
+    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born) {
+      this(name, ops, payloads, at, born, FairShare.ANONYMOUS);
+    }
+
+    /** Returns this request in the name of a token. */
+    public Add chargedTo(String label) {
+      return label.equals(token) ? this : new Add(name, ops, payloads, at, born, label);
     }
 
     @Override
     public Add bornAt(long applied) {
-      return new Add(name, ops, payloads, at, Math.max(born, applied));
+      return new Add(name, ops, payloads, at, Math.max(born, applied), token);
     }
 
     /** Returns the size of the payloads. */

@@ -1,7 +1,9 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.Edit;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
@@ -133,6 +135,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *     not remember them; 0: no information
    * @param update present if the write belongs to an update, which takes turns with the updates of
    *     other nodes and needs the current record after a conflict
+   * @param token as in {@link CollectionMessage.CollectionRequest}
    * @param turn the turn of a transaction, which lets the write pass and ends with it; 0: none
    */
   record WriteRequest(
@@ -141,6 +144,7 @@ public sealed interface RecordMessage extends ClientMessage {
       long born,
       long endedBefore,
       Optional<UpdateAttempt> update,
+      String token,
       @Added(omitZero = true) long turn)
       implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
@@ -154,6 +158,18 @@ public sealed interface RecordMessage extends ClientMessage {
           "the counter below which all of the client's operations have ended",
           op.counter(),
           endedBefore);
+      Grant.checkLabel(token);
+    }
+
+    /** Creates a request in the sender's own name. */
+    public WriteRequest(
+        OpId op,
+        Write write,
+        long born,
+        long endedBefore,
+        Optional<UpdateAttempt> update,
+        long turn) {
+      this(op, write, born, endedBefore, update, FairShare.ANONYMOUS, turn);
     }
 
     /** Creates a request without a turn. */
@@ -169,7 +185,14 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public WriteRequest bornAt(long applied) {
-      return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update, turn);
+      return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update, token, turn);
+    }
+
+    /** Returns this request in the name of a token. */
+    public WriteRequest chargedTo(String label) {
+      return label.equals(token)
+          ? this
+          : new WriteRequest(op, write, born, endedBefore, update, label, turn);
     }
 
     @Override
@@ -179,9 +202,10 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public int bytes() {
+      int envelope = ENVELOPE_BYTES + MAX_UTF_8 * token.length();
       return write.is(Edit.Prepare.class) || write.is(Edit.Attach.class)
-          ? ENVELOPE_BYTES + FieldRanges.bytes(write)
-          : ENVELOPE_BYTES + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
+          ? envelope + FieldRanges.bytes(write)
+          : envelope + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
     }
   }
 

@@ -340,6 +340,11 @@ public final class Replication {
     node.callers.ofRequest = ofRequest;
   }
 
+  /** Returns a warning that names the token that is filling the last of this node's space. */
+  public Optional<String> spaceWarning() {
+    return node.spaceShares.warning();
+  }
+
   public ItemCollections collections() {
     return collections;
   }

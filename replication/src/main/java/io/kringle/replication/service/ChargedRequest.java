@@ -1,5 +1,12 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.access.GatewayCallers;
+import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.ring.Message;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * A request that may take a part of a shared limit. A leader knows the token of a client from its
  * connection. For a caller over HTTP, the sending node finds the token by the request's target.
@@ -7,4 +14,18 @@ package io.kringle.replication.service;
 public interface ChargedRequest {
   /** Names what the request changes as the path of its routes does, such as {@code queues/mail}. */
   String target();
+
+  /** Returns the target of any request, also of a write to a record or to a topic's ledger. */
+  static Optional<String> targetOf(Message request) {
+    if (request instanceof ChargedRequest charged) {
+      return Optional.of(charged.target());
+    } else if (request instanceof RecordMessage.WriteRequest write) {
+      return Optional.of(GatewayCallers.record(write.key()));
+    } else if (request instanceof LedgerMessage.Add add) {
+      // Messages and their chunks are in ledgers that are named after the topic alone.
+      List<String> names = add.name().parts().stream().filter(part -> !part.isEmpty()).toList();
+      return names.size() == 1 ? Optional.of(GatewayCallers.topic(names.get(0))) : Optional.empty();
+    }
+    return Optional.empty();
+  }
 }

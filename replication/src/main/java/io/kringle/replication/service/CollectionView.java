@@ -39,6 +39,7 @@ public final class CollectionView {
   private final ItemCollections collections;
   private final Consumer<Runnable> guard;
   private final Id collection;
+  private final TokenCharges tokens;
 
   /** The uncommitted state of items; an empty item is a removal. */
   private final NavigableMap<String, Proposed> inFlight = new TreeMap<>(KeyScan.ORDER);
@@ -71,7 +72,12 @@ public final class CollectionView {
   public record Found<T>(String key, T item) {}
 
   CollectionView(
-      Codec codec, ItemCollections collections, Id collection, Consumer<Runnable> guard) {
+      Codec codec,
+      ItemCollections collections,
+      Id collection,
+      TokenCharges tokens,
+      Consumer<Runnable> guard) {
+    this.tokens = tokens;
     this.codec = codec;
     this.collections = collections;
     this.collection = collection;
@@ -374,7 +380,8 @@ public final class CollectionView {
     Optional<Failure> refusal =
         collections.change(
             collection,
-            new ItemCollections.Change(puts, removed, batch.addsData && !admitsAll),
+            new ItemCollections.Change(
+                puts, removed, batch.addsData && !admitsAll, tokens.caller()),
             isCommitted -> {
               if (isCommitted) {
                 pendingBytes -= batch.bytes;

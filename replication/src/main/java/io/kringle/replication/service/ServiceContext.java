@@ -39,8 +39,8 @@ public final class ServiceContext implements Scheduler {
     this.id = id;
     this.term = term;
     this.evict = evict;
-    items = new CollectionView(host.codec(), host.collections, id, this::guardCommit);
     tokens = new TokenCharges(host.memory());
+    items = new CollectionView(host.codec(), host.collections, id, tokens, this::guardCommit);
     receipts = new Receipts(host.codec(), items, () -> host.collections.time(id), tokens);
     requests = new OpenRequests(this, items, tokens);
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * An HTTP request with its decoded path and query.
@@ -104,15 +105,23 @@ public record Request(
 
   /**
    * Runs an operation whose use of the ring's shared limits is charged to the caller's token. The
-   * gateway does this itself for each route that changes a resource with the scope {@code NAME}.
+   * gateway does this itself for each route that changes a resource with the scope {@code NAME},
+   * {@code KEY} or {@code TOPIC}.
    *
    * @param resource as in the path of its routes, such as {@code queues/mail}
    */
   public <T> CompletionStage<T> charging(String resource, Supplier<CompletionStage<T>> operation) {
-    return context
-        .frontend()
-        .shared(GatewayCallers.class, GatewayCallers::new)
-        .run(caller, resource, operation);
+    return callers().run(caller, resource, operation);
+  }
+
+  /** As {@link #charging}, for an operation that writes records. */
+  public <T> CompletionStage<T> chargingKeys(
+      Stream<String> keys, Supplier<CompletionStage<T>> operation) {
+    return callers().run(caller, keys.map(GatewayCallers::record).toList(), operation);
+  }
+
+  private GatewayCallers callers() {
+    return context.frontend().shared(GatewayCallers.class, GatewayCallers::new);
   }
 
   /** Calls a handler that reads one stored value, once there is memory for the largest value. */

@@ -86,6 +86,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     checkRisks(report);
     lostRedundancy().forEach(report::warning);
     checkSpace(replication.stats().space(), report);
+    replication.spaceWarning().ifPresent(report::action);
     checkIntents(report);
     ring.otherRings().forEach(report::problem);
     ring.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
@@ -227,7 +228,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     for (Transactions.StuckIntent intent : stuck.subList(0, Math.min(NAMED, stuck.size()))) {
       report.problem(
           ("an unfinished transaction has locked the key '%s' for %d s; it ends when the arcs of"
-               + " all its keys are available")
+                  + " all its keys are available")
               .formatted(intent.key(), intent.age().toSeconds()));
     }
     if (stuck.size() > NAMED) {

@@ -85,6 +85,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private long durableSequence;
   private long freeBytes;
   private long measuredAt = System.nanoTime() - MEASURE_NANOS;
+  private boolean isShortOfSpace;
   private long measuredAtBytes;
   private WriteThrottle.Backlog backlog = WriteThrottle.Backlog.NONE;
   private long backlogAt = System.nanoTime() - BACKLOG_NANOS;
@@ -227,6 +228,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   /** A compaction writes its output before it deletes its input. */
   @Override
+  public void setShortOfSpace(boolean isShort) {
+    isShortOfSpace = isShort;
+  }
+
+  @Override
   public void reclaim() {
     if (fault.isEmpty() && freeBytes - reserveBytes > storedBytes().orElse(Long.MAX_VALUE)) {
       reclaimer.startIfDue();
@@ -273,7 +279,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     }
     StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
     if (fault.isEmpty() && !closed) {
-      reclaimer.check(space.isLow());
+      reclaimer.check(space.isLow() || isShortOfSpace);
       unlessFaulty(tables::flushIdleDeletes);
     }
     return space;

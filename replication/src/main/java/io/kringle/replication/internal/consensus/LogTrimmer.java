@@ -60,7 +60,7 @@ final class LogTrimmer {
       return;
     }
     lastRunAt = now;
-    long target = replica.node.space().isLow() ? Math.min(trimmable, lastData) : 0;
+    long target = replica.node.isSpaceLow() ? Math.min(trimmable, lastData) : 0;
     trimmable = lastData;
     if (now - lastResyncAt >= RESYNC_INTERVAL_NANOS
         && members.filter(this::isBlocked).isPresent()) {

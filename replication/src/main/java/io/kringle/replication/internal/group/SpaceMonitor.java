@@ -39,6 +39,7 @@ public final class SpaceMonitor {
     node.pressure.measure();
     SpaceLevel before = node.spaceLevel();
     node.setSpace(node.storage.space());
+    node.storage.setShortOfSpace(node.spaceShares.isShort());
     if (node.spaceLevel() == before) {
       return;
     }

@@ -26,6 +26,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -323,7 +324,7 @@ public final class CollectionService {
             change.removed(),
             replica.clock.now(),
             addsData);
-    Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
+    Optional<ClientMessage.Reply> refusal = proposals.refusal(entry, change.token());
     if (refusal.isPresent()) {
       if (refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace) {
         return refused(Failure.Kind.NO_SPACE, outOfSpace.message());
@@ -336,7 +337,8 @@ public final class CollectionService {
     }
     Consumer<ClientMessage.Reply> decided =
         reply -> done.accept(reply instanceof RecordMessage.WriteReply);
-    replica.node.collectionHandlers.changeReplica(() -> proposals.propose(op, entry, decided));
+    replica.node.collectionHandlers.changeReplica(
+        () -> proposals.propose(entry, change.token(), Collections.singletonMap(op, decided)));
     return Optional.empty();
   }
 

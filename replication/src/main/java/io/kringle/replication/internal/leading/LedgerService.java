@@ -127,7 +127,7 @@ final class LedgerService {
             now,
             first,
             replica.recoveries());
-    if (proposals.propose(entry, operations)) {
+    if (proposals.propose(entry, add.token(), operations)) {
       ledger.proposed(replica.log.last(), payloads.size(), bytes, first);
     }
   }

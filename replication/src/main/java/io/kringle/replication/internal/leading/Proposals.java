@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
@@ -104,7 +105,7 @@ final class Proposals {
               request.write(),
               replica.clock.now(),
               request.endedBefore());
-      propose(request.op(), entry, done);
+      propose(entry, request.token(), Collections.singletonMap(request.op(), done));
     }
   }
 
@@ -128,17 +129,20 @@ final class Proposals {
 
   /** Appends an entry for a new operation; if that is rejected, replies and returns false. */
   boolean propose(OpId op, Entry entry, Consumer<ClientMessage.Reply> done) {
-    return propose(entry, Collections.singletonMap(op, done));
+    return propose(entry, FairShare.ANONYMOUS, Collections.singletonMap(op, done));
   }
 
   /** Appends an entry for several new operations, given in the order of the entry. */
-  boolean propose(Entry entry, Map<OpId, Consumer<ClientMessage.Reply>> operations) {
-    Optional<ClientMessage.Reply> refusal = refusal(entry);
+  boolean propose(Entry entry, String token, Map<OpId, Consumer<ClientMessage.Reply>> operations) {
+    Optional<ClientMessage.Reply> refusal = refusal(entry, token);
     if (refusal.isPresent()) {
       operations.values().forEach(done -> done.accept(refusal.get()));
       return false;
     }
     Bytes encoded = Bytes.of(replica.node.codec.encode(entry));
+    if (takesShare(entry)) {
+      replica.node.spaceShares.count(token, operations.size(), encoded.size());
+    }
     replica.append(entry, encoded);
     int share = encoded.size() / operations.size();
     Optional<Id> target = entry.targetId();
@@ -154,12 +158,17 @@ final class Proposals {
   }
 
   /** Returns the reason why an entry cannot be proposed now, if any. */
-  Optional<ClientMessage.Reply> refusal(Entry entry) {
+  Optional<ClientMessage.Reply> refusal(Entry entry, String token) {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
     }
     if (entry.hasValue() && !members.haveSpace()) {
       return Optional.of(outOfSpace());
+    }
+    Optional<String> hadShare =
+        takesShare(entry) ? replica.node.spaceShares.refusal(token) : Optional.empty();
+    if (hadShare.isPresent()) {
+      return Optional.of(new ClientMessage.OutOfSpace(hadShare.get()));
     }
     boolean isFull = inOrder.size() >= MAX_PENDING || bytes >= MAX_BYTES;
     return isFull || !members.arePressuresBelow(delayingPressure(entry))
@@ -168,12 +177,24 @@ final class Proposals {
   }
 
   /**
+   * Whether an entry counts against a token's share of space. Caches yield to other data anyway.
+   */
+  private boolean takesShare(Entry entry) {
+    return replica.node.spaceShares.isCounting()
+        && entry.hasValue()
+        && !changes(entry, CollectionKind.CACHES);
+  }
+
+  private static boolean changes(Entry entry, CollectionKind kind) {
+    return entry instanceof Entry.ChangeCollection change
+        && CollectionKind.of(change.collection()).equals(kind);
+  }
+
+  /**
    * Returns the pressure from which an entry must wait. Leases are small, and others wait for them.
    */
   private static WritePressure delayingPressure(Entry entry) {
-    boolean isLease =
-        entry instanceof Entry.ChangeCollection change
-            && CollectionKind.of(change.collection()).equals(CollectionKind.LEASES);
+    boolean isLease = changes(entry, CollectionKind.LEASES);
     return entry.hasValue() && !isLease ? WritePressure.HIGH : WritePressure.STALLED;
   }
 

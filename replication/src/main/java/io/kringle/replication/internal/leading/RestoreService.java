@@ -3,6 +3,7 @@ package io.kringle.replication.internal.leading;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
@@ -282,7 +283,7 @@ public final class RestoreService {
       return declined(Failure.Kind.REFUSED, "the restore has not begun, or is already finished");
     }
     return proposals
-        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0, 0))
+        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0, 0), FairShare.ANONYMOUS)
         .flatMap(
             reply ->
                 reply instanceof ClientMessage.OutOfSpace full

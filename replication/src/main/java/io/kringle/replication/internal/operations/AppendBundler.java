@@ -69,7 +69,7 @@ final class AppendBundler {
     long bytes = 0;
     for (int i = 0; i < attempts.size(); i++) {
       LedgerMessage.Add add = attempts.get(i).add();
-      long size = add.bytes() + OVERHEAD * (1L + add.ops().size());
+      long size = add.bytes() + 3L * add.token().length() + OVERHEAD * (1L + add.ops().size());
       if (i > begin && bytes + size > MAX_BYTES) {
         sendAll(leader, attempts.subList(begin, i));
         begin = i;

@@ -78,8 +78,14 @@ final class AppendLane {
     List<Waiting> items = next();
     List<OpId> ops = items.stream().map(Waiting::op).toList();
     List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
-    ClientMessage add = new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
-    client.execute(ledger.id(), add, items.get(0).deadline(), result -> onReply(items, result));
+    LedgerMessage.Add add =
+        new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
+    String token = client.node.callers.ofRequest.apply(add);
+    client.execute(
+        ledger.id(),
+        add.chargedTo(token),
+        items.get(0).deadline(),
+        result -> onReply(items, result));
   }
 
   /** Takes the next batch, of at least one item. */

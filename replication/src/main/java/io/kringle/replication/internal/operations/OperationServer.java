@@ -70,7 +70,7 @@ public final class OperationServer {
         WatchMessage.WatchRequest.class,
         (sender, request, reply) -> watch(sender, (WatchMessage.WatchRequest) request, reply));
     onLeader(HintMessage.CollectArc.class, HintMessage.CollectArc::at, RecordService::report);
-    onLeader(LedgerMessage.Add.class, LedgerMessage.Add::ledger, RecordService::add);
+    onWrite(LedgerMessage.Add.class, this::add);
     onLeader(LedgerMessage.Retain.class, LedgerMessage.Retain::ledger, RecordService::retain);
     onLeader(
         LedgerMessage.ReadLedger.class,
@@ -105,10 +105,12 @@ public final class OperationServer {
         });
     on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, groups)::create);
     UpdateTurns turns = new UpdateTurns(node.world, this);
-    on(RecordMessage.WriteRequest.class, turns::write);
+    onWrite(
+        RecordMessage.WriteRequest.class,
+        (token, write, reply) -> turns.write(charged(token, write), reply));
     on(RecordMessage.ReadAll.class, this::readAll);
-    on(RecordMessage.WriteAll.class, this::writeAll);
-    on(LedgerMessage.AddAll.class, this::addAll);
+    onWrite(RecordMessage.WriteAll.class, this::writeAll);
+    onWrite(LedgerMessage.AddAll.class, this::addAll);
     on(RecordMessage.ReadStale.class, this::readStale);
     on(ClientMessage.Locate.class, this::locate);
     on(ClientMessage.NeighboursRequest.class, this::neighbours);
@@ -150,6 +152,29 @@ public final class OperationServer {
         (request, reply) ->
             leading(id.apply(request), reply)
                 .ifPresent(here -> handler.serve(here, request, reply)));
+  }
+
+  /** Registers a request that takes space. Its sender matters only while space is short. */
+  private <M extends ClientMessage> void onWrite(Class<M> type, WriteHandler<M> handler) {
+    handlers.put(
+        type,
+        (sender, request, reply) ->
+            handler.serve(
+                node.spaceShares.isCounting()
+                    ? node.callers.ofClient.apply(sender)
+                    : Optional.empty(),
+                type.cast(request),
+                reply));
+  }
+
+  private static RecordMessage.WriteRequest charged(
+      Optional<String> token, RecordMessage.WriteRequest write) {
+    return write.chargedTo(token.orElse(write.token()));
+  }
+
+  private interface WriteHandler<M> {
+    /** A client's {@code token} replaces the one that its request claims. */
+    void serve(Optional<String> token, M request, Consumer<ClientMessage.Reply> reply);
   }
 
   private interface Handler {
@@ -357,10 +382,12 @@ public final class OperationServer {
   }
 
   /** Drops leader hints, as the caller must look up several leaders. */
-  private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
+  private void writeAll(
+      Optional<String> token, RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
     Callbacks.gather(
         all.writes(),
-        this::write,
+        (RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> done) ->
+            write(charged(token, write), done),
         each ->
             reply.accept(
                 new RecordMessage.WriteAllReply(
@@ -373,10 +400,17 @@ public final class OperationServer {
         : (ClientMessage.MutationReply) reply;
   }
 
-  private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
+  private void add(
+      Optional<String> token, LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
+    leading(add.ledger(), reply)
+        .ifPresent(here -> here.add(add.chargedTo(token.orElse(add.token())), reply));
+  }
+
+  private void addAll(
+      Optional<String> token, LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
     Callbacks.gather(
         all.adds(),
-        this::serve,
+        (LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) -> add(token, add, done),
         each ->
             reply.accept(LedgerMessage.AddAllReply.of(each.toArray(ClientMessage.Reply[]::new))));
   }

@@ -22,7 +22,7 @@ final class RecordWrites {
 
   RecordWrites(OperationClient client) {
     this.client = client;
-    this.session = new Session(client.node.world.random().nextLong());
+    this.session = new Session(client.node.world.random().nextLong(), client.node.callers);
   }
 
   /** Sends a write, and extracts a value from the reply. */

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
+import io.kringle.replication.internal.Callers;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.OpId;
 import java.util.LinkedHashSet;
@@ -17,10 +18,12 @@ import java.util.Set;
  */
 final class Session {
   private final long number;
+  private final Callers callers;
   private final Set<Long> inFlight = new LinkedHashSet<>();
   private long next;
 
-  Session(long number) {
+  Session(long number, Callers callers) {
+    this.callers = callers;
     this.number = number;
   }
 
@@ -28,8 +31,10 @@ final class Session {
   RecordMessage.WriteRequest begin(Write write, Optional<UpdateAttempt> update, long turn) {
     long counter = next++;
     inFlight.add(counter);
-    return new RecordMessage.WriteRequest(
-        new OpId(number, counter), write, 0, inFlight.iterator().next(), update, turn);
+    RecordMessage.WriteRequest request =
+        new RecordMessage.WriteRequest(
+            new OpId(number, counter), write, 0, inFlight.iterator().next(), update, turn);
+    return request.chargedTo(callers.ofRequest.apply(request));
   }
 
   /** Ends a write. No further attempt is sent, though an earlier one may still arrive. */

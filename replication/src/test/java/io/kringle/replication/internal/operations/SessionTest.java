@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.Write;
+import io.kringle.replication.internal.Callers;
 import io.kringle.replication.messages.RecordMessage;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a node says of its earlier writes. */
 final class SessionTest {
-  private final Session session = new Session(7);
+  private final Session session = new Session(7, new Callers());
 
   private RecordMessage.WriteRequest begin() {
     return session.begin(

@@ -52,6 +52,7 @@ public final class SimulatedDisk {
   private Duration delay = QUICK;
   private boolean full;
   private SpaceLevel spaceLevel = SpaceLevel.OK;
+  private Optional<StorageSpace> exactSpace = Optional.empty();
   private WritePressure pressure = WritePressure.NONE;
 
   /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
@@ -125,6 +126,13 @@ public final class SimulatedDisk {
   /** Sets the reported level of free space. This does not make commits fail. */
   public void spaceLevel(SpaceLevel left) {
     spaceLevel = left;
+    exactSpace = Optional.empty();
+  }
+
+  /** Sets the exact space that the disk reports. */
+  public void space(StorageSpace left) {
+    spaceLevel = left.level();
+    exactSpace = Optional.of(left);
   }
 
   /** Sets the reported write pressure, as if flushes or compactions were behind. */
@@ -295,7 +303,7 @@ public final class SimulatedDisk {
 
     @Override
     public StorageSpace space() {
-      return StorageSpace.Disk.of(spaceLevel);
+      return exactSpace.orElse(StorageSpace.Disk.of(spaceLevel));
     }
 
     @Override

@@ -130,7 +130,7 @@ final class MixedVersionChecker extends ForwardingCollections {
     if (hasTask) {
       puts.add(new Item(NEW_KEY, NEW_ITEM));
     }
-    return new Change(puts, change.removed(), change.addsData());
+    return new Change(puts, change.removed(), change.addsData(), change.token());
   }
 
   /** Returns a copy with these unknown fields, in nested records too. */

@@ -1,0 +1,172 @@
+package io.kringle.node.permissions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.StoreWrite;
+import io.kringle.common.access.GatewayCallers;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
+import io.kringle.replication.StorageSpace;
+import io.kringle.testing.SimulatedSpace;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The token that fills the members' space is rejected while other tokens can still write. */
+final class SpaceSharesOfTokensTest {
+  private static final int MEMBERS = 3;
+  private static final long LIMIT = 1_200_000;
+  private static final String VALUE = "x".repeat(10_000);
+  private static final Grant GREEDY = grant("greedy");
+
+  private final GuardedRing guarded = new GuardedRing();
+  private long used = LIMIT / 2;
+
+  /** A way to take space, with a new name each time. */
+  enum Flood {
+    RECORDS("kv", (node, name) -> node.store().put(name, VALUE)),
+    BATCHES(
+        "kv",
+        (node, name) ->
+            node.store()
+                .writeAll(
+                    List.of(
+                        StoreWrite.put(name, new byte[VALUE.length()]), StoreWrite.delete("other")))
+                .thenAccept(
+                    results ->
+                        results
+                            .get(0)
+                            .failure()
+                            .ifPresent(
+                                failure -> {
+                                  throw failure;
+                                }))),
+    TRANSACTIONS(
+        "kv",
+        (node, name) ->
+            node.store()
+                .commit(
+                    Map.of(),
+                    List.of(
+                        StoreWrite.put(name, new byte[VALUE.length()]), StoreWrite.delete("other")),
+                    List.of())),
+    TOPICS("topics", (node, name) -> node.topics().topic(name, String.class).publish(VALUE)),
+    TASKS("queues", (node, name) -> node.tasks().queue(name, String.class).enqueue(VALUE)),
+    SAGAS("sagas", (node, name) -> node.sagas().saga(name, String.class).start("id", VALUE));
+
+    final String routes;
+
+    // Justification: the functions have no state.
+    @SuppressWarnings("ImmutableEnumChecker")
+    final BiFunction<Kringle, String, CompletionStage<?>> store;
+
+    Flood(String routes, BiFunction<Kringle, String, CompletionStage<?>> store) {
+      this.routes = routes;
+      this.store = store;
+    }
+  }
+
+  private static Grant grant(String name) {
+    return new Grant(
+        name + "-id", name, Set.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
+  }
+
+  @AfterEach
+  void close() {
+    guarded.close();
+  }
+
+  static Stream<Arguments> floods() {
+    return Arrays.stream(Flood.values())
+        .flatMap(flood -> Stream.of(Arguments.of(flood, "client"), Arguments.of(flood, "gateway")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("floods")
+  void aFloodLeavesSpaceForOtherTokensAndMayDelete(Flood flood, String via) {
+    Kringle node = via.equals("client") ? guarded.client(GREEDY) : guarded.member();
+    GatewayCallers gateway = node.feature(GatewayCallers.class);
+    Function<String, CompletionStage<?>> store =
+        name -> gateway.run(GREEDY, flood.routes + "/" + name, () -> flood.store.apply(node, name));
+    guarded.get(node.store().put("old", "value"));
+
+    assertThat(untilRejected(store)).contains("'greedy' (greedy-id) has had its share");
+
+    assertThat(used).isBetween(LIMIT * 85 / 100, LIMIT * 92 / 100);
+    assertThat(guarded.get(guarded.member().health()).actions())
+        .anyMatch(text -> text.contains("'greedy' (greedy-id) has taken the most"));
+    Kringle modest = guarded.client(grant("modest"));
+    for (Flood each : Flood.values()) {
+      guarded.get(each.store.apply(modest, "modest-" + each));
+    }
+    guarded.get(gateway.run(GREEDY, "kv/old", () -> node.store().delete("old")));
+    use(-LIMIT / 10);
+    guarded.get(store.apply("again"));
+  }
+
+  @Test
+  void aGatewayTellsTheLeadersOnOtherMembersItsCallersToken() {
+    while (guarded.ring.size() < MEMBERS) {
+      guarded.get(guarded.ring.joined(guarded.ring.add()));
+    }
+    guarded.run(Duration.ofSeconds(30));
+    Kringle node = guarded.member();
+    GatewayCallers gateway = node.feature(GatewayCallers.class);
+    Function<String, CompletionStage<?>> store =
+        name -> gateway.run(GREEDY, "kv/" + name, () -> node.store().put(name, VALUE));
+
+    for (int i = 0; i < 70; i++) {
+      failureOf(store.apply("key" + i)).ifPresentOrElse(rejected -> {}, () -> use(VALUE.length()));
+    }
+
+    assertThat(used).isLessThan(LIMIT * 96 / 100);
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(guarded.get(guarded.ring.node(member).health()).actions())
+          .anyMatch(text -> text.contains("'greedy' (greedy-id) has taken the most"));
+    }
+  }
+
+  @Test
+  void aMemberWithoutATokenMayFillAllTheSpace() {
+    assertThat(untilRejected(name -> guarded.member().store().put(name, VALUE)))
+        .contains("reached the memory limit");
+    assertThat(used).isGreaterThanOrEqualTo(LIMIT);
+  }
+
+  private String untilRejected(Function<String, CompletionStage<?>> store) {
+    for (int i = 0; i < 100; i++) {
+      use(VALUE.length());
+      Optional<Throwable> failure = failureOf(store.apply("name" + i));
+      if (failure.isPresent()) {
+        return failure.get().getMessage();
+      }
+    }
+    throw new AssertionError("the flood was never rejected");
+  }
+
+  private Optional<Throwable> failureOf(CompletionStage<?> write) {
+    return guarded.get(write.handle((value, thrown) -> Optional.ofNullable(thrown)));
+  }
+
+  /** Changes the used space of all members, and lets them measure it. */
+  private void use(long bytes) {
+    used += bytes;
+    for (int member = 0; member < guarded.ring.size(); member++) {
+      SimulatedSpace.set(guarded.ring, member, new StorageSpace.Memory(used, LIMIT, 2 * LIMIT));
+    }
+    guarded.run(Duration.ofMillis(500));
+  }
+}
