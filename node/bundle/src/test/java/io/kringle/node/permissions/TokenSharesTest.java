@@ -3,8 +3,10 @@ package io.kringle.node.permissions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
+import io.kringle.CacheStatus;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleCache;
 import io.kringle.Schedule;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
@@ -49,7 +51,8 @@ final class TokenSharesTest {
           "TOPIC_INDEX", "keeps nothing in memory",
           "CACHES", "keeps entries on disk; TokenSharesHttpTest floods their names");
 
-  private final GuardedRing guarded = new GuardedRing(ring -> ring.set("topics.max-topics", "16"));
+  private final GuardedRing guarded =
+      new GuardedRing(ring -> ring.set("topics.max-topics", "16").set("caches.budget", "1 MiB"));
 
   /** A way to take leader memory, with a new name each time. */
   enum Flood {
@@ -176,6 +179,30 @@ final class TokenSharesTest {
     guarded.run(Duration.ofSeconds(2));
 
     assertThat(guarded.get(consume.apply(guarded.client(MODEST), "modest"))).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 40})
+  void theCachesOfOneTokenDoNotEvictTheSmallCacheOfAnother(int caches) {
+    String value = "x".repeat(10_000);
+    KringleCache<String> modest = guarded.client(MODEST).caches().cache("modest", String.class);
+    for (int i = 0; i < 10; i++) {
+      guarded.get(modest.put("key" + i, value));
+    }
+
+    Kringle greedy = guarded.client(GREEDY);
+    for (int i = 0; i < 400; i++) {
+      guarded.get(greedy.caches().cache("greedy" + i % caches, String.class).put("key" + i, value));
+    }
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(guarded.get(modest.get("key" + i))).isPresent();
+    }
+    assertThat(
+            guarded.get(greedy.caches().list("greedy")).stream()
+                .mapToLong(CacheStatus::entries)
+                .sum())
+        .isBetween(70L, 95L);
   }
 
   private String untilRejected(Function<String, CompletionStage<?>> store) {

@@ -10,12 +10,15 @@ import io.kringle.caches.messages.CacheMessage.Retention;
 import io.kringle.caches.messages.CacheMessage.Totals;
 import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.ReplicatedService;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,12 +46,18 @@ final class ArcCaches {
 
   private static final long MAX_SLACK_BYTES = 256 * 1024;
 
+  /** In a full arc, a token keeps this multiple of what all other tokens keep. */
+  private static final int HELD_PER_OTHERS = 3;
+
   final List<Shard> shards;
   private final CacheServer server;
   private final Map<String, Account> accounts = new TreeMap<>();
 
   /** The caches that have entries, by the token that has written the first. */
   final FairShare names = FairShare.ofStored(CacheMessage.MAX_CACHES, Long.MAX_VALUE);
+
+  /** The sizes of the caches, by the same tokens. */
+  private final FairShare sizes = FairShare.ofStored(Long.MAX_VALUE, CachesConfig.MAX_BYTES);
 
   private final ClockHand hand = new ClockHand(this, CacheLayout.ENTRIES);
   private final Alarm nextCheck;
@@ -88,6 +97,8 @@ final class ArcCaches {
     }
   }
 
+  private record Eviction(ClockHand hand, long bytes) {}
+
   ArcCaches(CacheServer server, List<Shard> shards) {
     this.server = server;
     this.shards = shards;
@@ -112,6 +123,7 @@ final class ArcCaches {
       names.add(account.token, -1, 0);
     }
     account.size += after.bytes() - before.bytes();
+    sizes.add(account.token, 0, after.bytes() - before.bytes());
     if (after.maxBytes() != before.maxBytes()) {
       account.maxBytes = after.maxBytes();
     }
@@ -166,7 +178,7 @@ final class ArcCaches {
     return account
         .ownHand
         .evict(toEvict(account.size, size, share))
-        .or(() -> hand.evict(toEvict(bytes, charged, limit)))
+        .or(() -> evict(toEvict(bytes, charged, limit)))
         .map(Result::<Outcome>failed)
         .orElseGet(() -> Result.ok(Outcome.STORED));
   }
@@ -179,7 +191,54 @@ final class ArcCaches {
       long maxBytes = retention.maxBytes() > 0 ? retention.maxBytes() : account.maxBytes;
       account.ownHand.prefetch(toEvict(account.size, size, shareOf(maxBytes)));
     }
-    hand.prefetch(toEvict(bytes, size + CacheLayout.usageBytes(key.cache()), limit));
+    plan(toEvict(bytes, size + CacheLayout.usageBytes(key.cache()), limit))
+        .forEach(step -> step.hand().prefetch(step.bytes()));
+  }
+
+  private Optional<Failure> evict(long needed) {
+    for (Eviction step : plan(needed)) {
+      Optional<Failure> rejection = step.hand().evict(step.bytes());
+      if (rejection.isPresent()) {
+        return rejection;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Takes first from a token beyond its share, largest cache first, and then from all caches. */
+  private List<Eviction> plan(long needed) {
+    if (needed == 0) {
+      return List.of();
+    }
+    List<Eviction> steps = new ArrayList<>();
+    long missing = needed;
+    for (Account account : cachesBeyondShare()) {
+      long taken = Math.min(missing, account.size);
+      if (taken > 0) {
+        steps.add(new Eviction(account.ownHand, taken));
+        missing -= taken;
+      }
+    }
+    if (missing > 0) {
+      steps.add(new Eviction(hand, missing));
+    }
+    return steps;
+  }
+
+  /**
+   * Returns the caches of a token that has over three quarters of the entries' bytes, but not all.
+   */
+  private List<Account> cachesBeyondShare() {
+    String token = sizes.largest().map(FairShare.Largest::user).orElse(FairShare.ANONYMOUS);
+    long held = sizes.bytes(token);
+    long others = sizes.bytes() - held;
+    if (others == 0 || held / HELD_PER_OTHERS <= others) {
+      return List.of();
+    }
+    return accounts.values().stream()
+        .filter(account -> account.token.equals(token))
+        .sorted(Comparator.comparingLong(account -> -account.size))
+        .toList();
   }
 
   private static long toEvict(long used, long added, long max) {
