@@ -103,7 +103,8 @@ final class LimitsDocTest {
     List<String> dividing = classesWith(DIVIDES);
     List<Row> divided = ROWS.stream().filter(row -> row.share().matches("token|name")).toList();
 
-    assertThat(ROWS).allMatch(row -> row.share().matches("token|name|scope|own|none"));
+    assertThat(ROWS)
+        .allMatch(row -> row.share().matches("token|name|scope|own|connection|admin|none"));
     assertThat(divided)
         .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
     assertThat(dividing)
