@@ -1,5 +1,6 @@
 package io.kringle.common;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,12 @@ public final class FairShare {
   /** The users that hold anything, except the anonymous. Guarded by this, like the total. */
   private final Map<String, Usage> users = new LinkedHashMap<>();
 
+  /** The parts of users that hold anything. */
+  private final Map<Part, Usage> parts = new HashMap<>();
+
   private Usage total = NONE;
+
+  private record Part(String user, String name) {}
 
   private record Usage(long items, long bytes) {
     Usage plus(long moreItems, long moreBytes) {
@@ -95,7 +101,34 @@ public final class FairShare {
     return true;
   }
 
-  /** Ends a request that {@link #tryTake} has counted. */
+  /**
+   * Counts a request for one part of a user, such as an entity of a type. The part may hold as much
+   * as it leaves free of its user's share, except that its first request only has to fit that share.
+   */
+  public synchronized boolean tryTake(String user, String part, long bytes) {
+    Part key = new Part(user, part);
+    Usage wanted = parts.getOrDefault(key, NONE).plus(1, bytes);
+    if ((wanted.items > 1 && wanted.exceeds(room(user))) || !tryTake(user, bytes)) {
+      return false;
+    }
+    parts.put(key, wanted);
+    return true;
+  }
+
+  /** Returns what a user can still take. All that it takes also reduces what is free. */
+  private Usage room(String user) {
+    Usage gap = limit.minus(total).minus(held(user).dividedBy(heldPerFree));
+    return gap.minus(gap.dividedBy(heldPerFree + 1));
+  }
+
+  /** Ends a request that {@link #tryTake(String, String, long)} has counted. */
+  public synchronized void release(String user, String part, long bytes) {
+    parts.computeIfPresent(
+        new Part(user, part), (key, held) -> held.items == 1 ? null : held.plus(-1, -bytes));
+    release(user, bytes);
+  }
+
+  /** Ends a request that {@link #tryTake(String, long)} has counted. */
   public void release(String user, long bytes) {
     add(user, -1, -bytes);
   }
@@ -170,5 +203,14 @@ public final class FairShare {
   public synchronized String describe(String user) {
     return "%d requests of %d bytes are in flight, %d of them to '%s', which has had its share"
         .formatted(total.items, total.bytes, held(user).items, user);
+  }
+
+  /** Like {@link #describe(String)}, and names the part if it holds anything. */
+  public synchronized String describe(String user, String part) {
+    Usage held = parts.get(new Part(user, part));
+    return held == null
+        ? describe(user)
+        : "%d requests of %d bytes are in flight, %d of them to '%s' of '%s', which has had its share"
+            .formatted(total.items, total.bytes, held.items, part, user);
   }
 }

@@ -121,8 +121,8 @@ abstract class Activation {
           "the mailbox of %s is full, with %d messages of %d bytes"
               .formatted(entity, messages, bytes));
     }
-    if (!table.mailboxes.tryTake(entity.type(), size)) {
-      return overloaded("the node is overloaded: " + table.mailboxes.describe(entity.type()));
+    if (!table.mailboxes.tryTake(entity.type(), entity.key(), size)) {
+      return overloaded("the node is overloaded: " + table.mailboxes.describe(entity.type(), entity.key()));
     }
     messages++;
     bytes += size;
@@ -132,7 +132,7 @@ abstract class Activation {
   final void release(int size) {
     messages--;
     bytes -= size;
-    table.mailboxes.release(entity.type(), size);
+    table.mailboxes.release(entity.type(), entity.key(), size);
   }
 
   private static Optional<Rejected> overloaded(String reason) {

@@ -30,7 +30,7 @@ final class OutgoingCommands {
   final CallQueue calls;
   private final PayloadTypes types;
 
-  /** Keeps one type that does not respond from using all of the node's calls. */
+  /** Keeps one type from using all of the node's calls, and one entity all of its type's. */
   private final FairShare share;
 
   private final InFlightRequests inFlight = new InFlightRequests();
@@ -48,10 +48,10 @@ final class OutgoingCommands {
 
   KringleFuture<Optional<Bytes>> send(EntityId entity, Command command, Duration timeout) {
     int bytes = command.payload().size();
-    if (!share.tryTake(entity.type(), bytes)) {
+    if (!share.tryTake(entity.type(), entity.key(), bytes)) {
       return calls.failed(
           KringleException.overloaded(
-              "this node has sent too many commands: " + share.describe(entity.type()),
+              "this node has sent too many commands: " + share.describe(entity.type(), entity.key()),
               RETRY_AFTER));
     }
     boolean isCounted = inFlight.tryBegin();
@@ -80,7 +80,7 @@ final class OutgoingCommands {
             .onLoop()
             .whenComplete(
                 (reply, failure) -> {
-                  share.release(entity.type(), bytes);
+                  share.release(entity.type(), entity.key(), bytes);
                   if (isCounted) {
                     inFlight.end();
                   }

@@ -2,6 +2,7 @@ package io.kringle.entities.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.EntityType;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Timer;
 import io.kringle.entities.EntitiesConfig;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class ActivationTableTest {
-  private static final long HEAP_BYTES = 512L << 20;
+  private static final long HEAP_BYTES = 256L << 20;
   private static final long STATE_BYTES = HeapShares.ENTITY_STATES.of(HEAP_BYTES) / 100;
 
   private final ActivationTable table =
@@ -60,6 +61,19 @@ final class ActivationTableTest {
         return loaded;
       }
     }
+  }
+
+  @Test
+  void fullMailboxesLeaveRoomForTheLargestCommandToAnotherEntityOfTheirType() {
+    for (String key : new String[] {"hot", "hotter", "hottest"}) {
+      Busy hot = new Busy(new EntityId("type", key));
+      while (hot.reserve(10_000).isEmpty()) {
+        assertThat(hot.messages()).isLessThanOrEqualTo(Activation.MAX_MESSAGES);
+      }
+    }
+
+    Busy idle = new Busy(new EntityId("type", "idle"));
+    assertThat(idle.reserve(EntityType.MAX_VALUE_BYTES)).isEmpty();
   }
 
   @Test
