@@ -140,8 +140,10 @@ public interface Records {
    * A record and its attachment.
    *
    * @param age the time since the attachment was written, by the arc's clock, which may lose time
+   * @param hasOutlivedValue whether a value has been deleted or has expired in that time, even if
+   *     the record has a value again
    */
-  record Attached(Versioned record, Bytes data, Duration age) {}
+  record Attached(Versioned record, Bytes data, Duration age, boolean hasOutlivedValue) {}
 
   /** Receives the alarms of attachments. */
   @FunctionalInterface

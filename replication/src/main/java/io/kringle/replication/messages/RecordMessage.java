@@ -58,7 +58,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** The reply to {@link ReadAttached}. */
-  record AttachedReply(ReadReply record, Bytes data, long ageMillis)
+  record AttachedReply(ReadReply record, Bytes data, long ageMillis, boolean hasOutlivedValue)
       implements RecordMessage, Reply {
     public AttachedReply {
       Ranges.millis("an age", ageMillis);
@@ -74,11 +74,12 @@ public sealed interface RecordMessage extends ClientMessage {
                   ? state.versioned(now)
                   : new Versioned(state.version(), Optional.empty())),
           attachment.map(Attachment::data).orElse(Bytes.EMPTY),
-          attachment.map(present -> present.age(now)).orElse(0L));
+          attachment.map(present -> present.age(now)).orElse(0L),
+ attachment.filter(Attachment::hasOutlivedValue).isPresent());
     }
 
     public Records.Attached attached() {
-      return new Records.Attached(record.versioned(), data, Duration.ofMillis(ageMillis));
+      return new Records.Attached(record.versioned(), data, Duration.ofMillis(ageMillis), hasOutlivedValue);
     }
   }
 

@@ -12,12 +12,17 @@ import java.util.OptionalLong;
  *
  * @param time the arc's time when it was written
  * @param alarm counts from that time
+ * @param hasOutlivedValue whether the record's value has been deleted or has expired since
  */
-public record Attachment(Bytes data, long time, Optional<Duration> alarm) {
+public record Attachment(Bytes data, long time, Optional<Duration> alarm, boolean hasOutlivedValue) {
   static Optional<Attachment> of(Edit.Attach edit, long time) {
     return edit.data().size() == 0
         ? Optional.empty()
-        : Optional.of(new Attachment(edit.data(), time, edit.alarm()));
+        : Optional.of(new Attachment(edit.data(), time, edit.alarm(), false));
+  }
+
+  Attachment outlivingValue() {
+    return new Attachment(data, time, alarm, true);
   }
 
   /** Returns the milliseconds since it was written, at the arc's time {@code now}. */
@@ -42,6 +47,6 @@ public record Attachment(Bytes data, long time, Optional<Duration> alarm) {
    * Returns a copy with the same age, on a clock that shows {@code now} instead of {@code then}.
    */
   public Attachment moved(long then, long now) {
-    return new Attachment(data, now - age(then), alarm);
+    return new Attachment(data, now - age(then), alarm, hasOutlivedValue);
   }
 }

@@ -268,8 +268,8 @@ public record StoredState(
     }
     if (edit instanceof Edit.Attach attach) {
       return touched
-          .attached(Attachment.of(attach, put.time()))
-          .written(write, written.version(), put.time());
+          .written(write, written.version(), put.time())
+          .attached(Attachment.of(attach, put.time()));
     }
     return edit instanceof Edit.Prepare prepare
         ? touched.with(Optional.of(Intent.of(prepare, write, put.time(), written.version())))
@@ -358,8 +358,12 @@ public record StoredState(
 
   /** Returns a new version, created by the entry that has last touched the record. */
   private StoredState next(long number, Optional<Bytes> bytes, long end, Optional<String> type) {
+    Optional<Attachment> kept =
+        value.isPresent() && bytes.isEmpty()
+            ? attachment.map(Attachment::outlivingValue)
+            : attachment;
     return new StoredState(
-        index, index, number, bytes, time, end, done, forgotten, type, fence, intent, attachment);
+        index, index, number, bytes, time, end, done, forgotten, type, fence, intent, kept);
   }
 
   /**

@@ -13,12 +13,10 @@ import java.util.List;
  * milliseconds on the entity's own clock.
  *
  * @param clock the time of the write; the clock continues with the age of the attachment
- * @param hasState whether that write has stored a state, so that a deletion by others shows
  * @param outbox the messages that are not acknowledged, oldest first
  */
 public record EntityMetadata(
     long clock,
-    boolean hasState,
     List<Session> sessions,
     List<KeyedReply> keyedReplies,
     List<Outgoing> outbox,
@@ -28,7 +26,7 @@ public record EntityMetadata(
     implements Message {
   public static final EntityMetadata EMPTY =
       new EntityMetadata(
-          0, false, List.of(), List.of(), List.of(), List.of(), List.of(), UnknownFields.NONE);
+          0, List.of(), List.of(), List.of(), List.of(), List.of(), UnknownFields.NONE);
 
   /** An upper bound of the encoded numbers and headers of one element. */
   public static final int ELEMENT_BYTES = 40;

@@ -57,7 +57,7 @@ final class Draft {
     outbox.forEach(message -> bytes += message.bytes());
     metadata.cursors().forEach(cursor -> setCursor(cursor.sender(), cursor.last()));
     // A deletion through the store keeps the attachment, whose timers would recreate the state.
-    if (state.isPresent() || !metadata.hasState()) {
+    if (!snapshot.wasDeleted()) {
       metadata.timers().forEach(this::put);
     }
     needsWrite = false;
@@ -200,12 +200,12 @@ final class Draft {
         state,
         new EntityMetadata(
             clock.getAsLong(),
-            state.isPresent(),
             receipts.sessions(),
             receipts.keyedReplies(),
             outbox,
             List.copyOf(cursors.values()),
             List.copyOf(timers.values()),
-            unknown));
+            unknown),
+ false);
   }
 }

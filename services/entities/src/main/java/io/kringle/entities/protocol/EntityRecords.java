@@ -50,7 +50,7 @@ record EntityRecords(Records records, Codec codec) {
                 Result.ok(
                     new Stored(
                         attached.record().version(),
-                        new Snapshot(state, metadata),
+                        new Snapshot(state, metadata, attached.hasOutlivedValue()),
                         attached.record().contentType(),
                         metadata.clock() + attached.age().toMillis(),
                         state.map(Bytes::size).orElse(0) + attached.data().size())))

@@ -11,8 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The whole content of a durable entity at one moment. An empty state is the initial one. */
-record Snapshot(Optional<Bytes> state, EntityMetadata metadata) {
+/**
+ * The whole content of a durable entity at one moment. An empty state is the initial one.
+ *
+ * @param wasDeleted whether the store has deleted the state since the metadata was written
+ */
+record Snapshot(Optional<Bytes> state, EntityMetadata metadata, boolean wasDeleted) {
   private static final long MIN_RETRY_MILLIS = 1_000;
   private static final long MAX_RETRY_MILLIS = 30_000;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
+import io.kringle.KringleStore;
 import io.kringle.entities.runtime.Accounts.Account;
 import io.kringle.entities.runtime.Accounts.Cancel;
 import io.kringle.entities.runtime.Accounts.Close;
@@ -163,6 +164,36 @@ final class MessagesAndTimersTest extends AccountRing {
     get(account(0, "ann").tell(new Schedule(1_000, 3)));
     run(2);
     assertThat(balance(0, "ann")).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "transaction", "expiry", "none"})
+  void putThroughTheStoreKeepsTimersButRevivesNone(String deletion) {
+    String key = "entity.account/ann";
+    KringleStore store = ring.node(0).store();
+    get(account(0, "ann").tell(new Deposit(1)));
+    get(account(0, "ann").tell(new Schedule(2_000, 7)));
+    String state = get(store.get(key)).text().orElseThrow();
+    switch (deletion) {
+      case "delete" -> get(store.delete(key));
+      case "transaction" ->
+          get(
+              store.transact(
+                  transaction -> {
+                    transaction.delete(key);
+                    transaction.put("other", "1");
+                  }));
+      case "expiry" -> get(store.expire(key, Duration.ofMillis(100)));
+      default -> get(store.put(key, state));
+    }
+    run(0.2);
+
+    get(store.put(key, state));
+
+    int timers = deletion.equals("none") ? 1 : 0;
+    assertThat(get(ring.node(0).entities().backlog("account", "ann")).timers()).hasSize(timers);
+    run(5);
+    assertThat(balance(0, "ann")).isEqualTo(1 + 7 * timers);
   }
 
   @Test

@@ -75,7 +75,6 @@ final class PlantedEntityBugsTest {
     EntityMetadata kept =
         new EntityMetadata(
             all.clock(),
-            all.hasState(),
             receipts ? all.sessions() : List.of(),
             all.keyedReplies(),
             all.outbox(),
