@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -101,6 +102,20 @@ public record Request(
    */
   public <T> CompletionStage<T> after(CompletionStage<T> stage) {
     return stage.whenCompleteAsync((done, failure) -> {}, thread);
+  }
+
+  /**
+   * Cancels a call of the Java API if the client disconnects, so that it does not begin if it still
+   * waits. It is for calls that queue for the application's handlers, and not for those that must
+   * finish without their client.
+   *
+   * @return the call, which still ends with its true outcome: a client that has only half-closed
+   *     its connection reads that
+   */
+  public <T> CompletionStage<T> whileConnected(CompletionStage<T> call) {
+    CompletableFuture<T> derived = call.thenApply(Function.<T>identity()).toCompletableFuture();
+    var unused = body.disconnected().thenRun(() -> derived.cancel(false));
+    return call;
   }
 
   /**

@@ -13,9 +13,13 @@ import io.kringle.Registration;
 import io.kringle.ServiceException;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +31,7 @@ final class EntitiesHttpTest extends GatewayFixture {
   private static final EntityType<Add, Total> SUM = EntityType.of("sum", Add.class, Total.class);
   private static final int MAILBOX_SIZE = 1_024;
 
-  private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+  private volatile CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
   private final Registration sums =
       node.entities().register(DurableEntity.of(SUM, Total.class, new Total(0), this::add));
 
@@ -128,6 +132,33 @@ final class EntitiesHttpTest extends GatewayFixture {
     unblocked.complete(true);
     calls.forEach(KringleFuture::await);
     assertThat(listed().get("messages").asInt()).isZero();
+  }
+
+  @Test
+  void aQueuedCommandDoesNotBeginAfterItsClientHasDisconnected() throws IOException {
+    // Nothing tells when the cancellation has reached the entity, so an attempt may be too early.
+    long total = 1;
+    for (int attempt = 0; attempt < 20 && total != 0; attempt++) {
+      total = totalAfterAbandonedCommand("abandoned" + attempt);
+    }
+    assertThat(total).isZero();
+  }
+
+  private long totalAfterAbandonedCommand(String key) throws IOException {
+    EntityRef<Add, Total> entity = node.entities().of(SUM).ref(key);
+    unblocked = new CompletableFuture<>();
+    KringleFuture<Void> blocking = entity.tell(new Add(0), CallOptions.timeout(Await.LIMIT));
+    URI gateway = at("/").build().uri();
+    try (Socket client = new Socket(gateway.getHost(), gateway.getPort())) {
+      String head = "POST /v1/entities/sum/%s HTTP/1.1\r\nHost: %s\r\nContent-Length: 12\r\n\r\n";
+      String request = head.formatted(key, gateway.getAuthority()) + "{\"amount\":1}";
+      client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      Await.await().until(() -> listed().get("messages").asInt() == 2);
+    }
+    assertThat(listed().get("messages").asInt()).isPositive();
+    unblocked.complete(true);
+    blocking.await();
+    return entity.ask(new Add(0)).await().value();
   }
 
   private static JsonNode listed() {
