@@ -103,7 +103,8 @@ public final class FairShare {
 
   /**
    * Counts a request for one part of a user, such as an entity of a type. The part may hold as much
-   * as it leaves free of its user's share, except that its first request only has to fit that share.
+   * as it leaves free of its user's share, except that its first request only has to fit that
+   * share.
    */
   public synchronized boolean tryTake(String user, String part, long bytes) {
     Part key = new Part(user, part);

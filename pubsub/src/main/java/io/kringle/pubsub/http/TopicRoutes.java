@@ -243,9 +243,12 @@ public final class TopicRoutes implements RouteProvider {
         payload ->
             acceptors.isPresent()
                 ? ok(
-                    request.whileConnected(topics.manycast(topic, payload, acceptors.get(), options))
+                    request
+                        .whileConnected(topics.manycast(topic, payload, acceptors.get(), options))
                         .thenApply(TopicRoutes::replies))
-                : request.whileConnected(topics.anycast(topic, payload, options)).thenApply(Responses::bytes));
+                : request
+                    .whileConnected(topics.anycast(topic, payload, options))
+                    .thenApply(Responses::bytes));
   }
 
   private static TopicJson.Manycast replies(ManycastReplies result) {

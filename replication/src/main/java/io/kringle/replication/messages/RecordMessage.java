@@ -75,11 +75,12 @@ public sealed interface RecordMessage extends ClientMessage {
                   : new Versioned(state.version(), Optional.empty())),
           attachment.map(Attachment::data).orElse(Bytes.EMPTY),
           attachment.map(present -> present.age(now)).orElse(0L),
- attachment.filter(Attachment::hasOutlivedValue).isPresent());
+          attachment.filter(Attachment::hasOutlivedValue).isPresent());
     }
 
     public Records.Attached attached() {
-      return new Records.Attached(record.versioned(), data, Duration.ofMillis(ageMillis), hasOutlivedValue);
+      return new Records.Attached(
+          record.versioned(), data, Duration.ofMillis(ageMillis), hasOutlivedValue);
     }
   }
 

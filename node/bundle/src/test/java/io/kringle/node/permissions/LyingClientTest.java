@@ -350,7 +350,7 @@ class LyingClientTest {
             new RecordMessage.ReadAttached(entity.recordKey(), Records.Parts.ATTACHMENT),
             new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, "entity.", "", 1, true, false, true),
             new EntityMessage.Wake(entity),
-            new EntityMessage.Notify(entity, new EntityId("secret", "key")))) {
+            new EntityMessage.Notify(entity, new EntityId("secret", "key"), 0, List.of()))) {
       assertFails(Failure.Kind.REFUSED, liar.ask(lie));
     }
     assertThat(ring.get(member.store().get(entity.recordKey())).isPresent()).isTrue();

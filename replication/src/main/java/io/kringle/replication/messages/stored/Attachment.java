@@ -14,7 +14,8 @@ import java.util.OptionalLong;
  * @param alarm counts from that time
  * @param hasOutlivedValue whether the record's value has been deleted or has expired since
  */
-public record Attachment(Bytes data, long time, Optional<Duration> alarm, boolean hasOutlivedValue) {
+public record Attachment(
+    Bytes data, long time, Optional<Duration> alarm, boolean hasOutlivedValue) {
   static Optional<Attachment> of(Edit.Attach edit, long time) {
     return edit.data().size() == 0
         ? Optional.empty()

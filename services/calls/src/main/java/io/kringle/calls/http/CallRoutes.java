@@ -72,7 +72,9 @@ public final class CallRoutes implements RouteProvider {
     KringleServices services = request.node().services();
     return request
         .read(
-            body -> request.whileConnected(services.service(service, byte[].class, byte[].class).call(key, body, options)))
+            body ->
+                request.whileConnected(
+                    services.service(service, byte[].class, byte[].class).call(key, body, options)))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

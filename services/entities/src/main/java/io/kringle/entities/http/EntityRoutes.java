@@ -108,7 +108,9 @@ public final class EntityRoutes implements RouteProvider {
             command ->
                 isTell
                     ? Responses.noContent(request.whileConnected(entity.tell(command, options)))
-                    : request.whileConnected(entity.ask(command, options)).thenApply(Responses::bytes))
+                    : request
+                        .whileConnected(entity.ask(command, options))
+                        .thenApply(Responses::bytes))
         .exceptionally(Responses::callFailure);
   }
 

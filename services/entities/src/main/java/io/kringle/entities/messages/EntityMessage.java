@@ -8,6 +8,7 @@ import io.kringle.common.Ranges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import java.util.List;
 import java.util.Optional;
 
 /** The requests to the host of an entity, and their responses. */
@@ -154,8 +155,23 @@ public sealed interface EntityMessage extends Message {
   /** Tells a durable entity that its alarm is due. The response only ends the request. */
   record Wake(EntityId entity) implements EntityMessage {}
 
-  /** Tells a durable entity to read its messages from the outbox of the sender. */
-  record Notify(EntityId entity, EntityId sender) implements EntityMessage {}
+  /**
+   * Tells a durable entity to read its messages from the outbox of the sender.
+   *
+   * @param version of the sender's record
+   * @param excerpt either empty, or all messages to the entity that this version has
+   */
+  record Notify(
+      EntityId entity, EntityId sender, long version, List<EntityMetadata.Outgoing> excerpt)
+      implements EntityMessage {
+    public Notify {
+      excerpt = List.copyOf(excerpt);
+    }
+
+    public int bytes() {
+      return sender.bytes() + excerpt.stream().mapToInt(EntityMetadata.Outgoing::bytes).sum();
+    }
+  }
 
   /**
    * The response to {@link Notify}.

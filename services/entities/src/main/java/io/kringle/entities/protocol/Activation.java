@@ -122,7 +122,8 @@ abstract class Activation {
               .formatted(entity, messages, bytes));
     }
     if (!table.mailboxes.tryTake(entity.type(), entity.key(), size)) {
-      return overloaded("the node is overloaded: " + table.mailboxes.describe(entity.type(), entity.key()));
+      return overloaded(
+          "the node is overloaded: " + table.mailboxes.describe(entity.type(), entity.key()));
     }
     messages++;
     bytes += size;

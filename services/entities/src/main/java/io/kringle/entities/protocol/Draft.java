@@ -7,8 +7,10 @@ import io.kringle.entities.messages.EntityMetadata.Cursor;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
 import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.ring.UnknownFields;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * A durable entity while a {@link Turn} changes it.
@@ -181,18 +182,27 @@ final class Draft {
     needsWrite |= !Objects.equals(before, after);
   }
 
-  /** Removes the messages to an entity up to one of them, if that is still in the outbox. */
-  void acknowledge(EntityId receiver, long last) {
-    for (int i = 0; i < outbox.size(); i++) {
-      if (outbox.get(i).id() == last && outbox.get(i).to().equals(receiver)) {
-        List<Outgoing> head = outbox.subList(0, i + 1);
-        Predicate<Outgoing> isHandled = message -> message.to().equals(receiver);
-        bytes -= head.stream().filter(isHandled).mapToLong(Outgoing::bytes).sum();
-        head.removeIf(isHandled);
+  /** Removes the messages to each receiver up to one of them, if that is still in the outbox. */
+  void acknowledge(Map<EntityId, Long> lastHandled) {
+    if (lastHandled.isEmpty()) {
+      return;
+    }
+    Set<EntityId> reached = new HashSet<>();
+    Deque<Outgoing> kept = new ArrayDeque<>();
+    for (int i = outbox.size() - 1; i >= 0; i--) {
+      Outgoing message = outbox.get(i);
+      if (Objects.equals(lastHandled.get(message.to()), message.id())) {
+        reached.add(message.to());
+      }
+      if (reached.contains(message.to())) {
+        bytes -= message.bytes();
         needsWrite = true;
-        return;
+      } else {
+        kept.addFirst(message);
       }
     }
+    outbox.clear();
+    outbox.addAll(kept);
   }
 
   Snapshot snapshot() {
@@ -206,6 +216,6 @@ final class Draft {
             List.copyOf(cursors.values()),
             List.copyOf(timers.values()),
             unknown),
- false);
+        false);
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.InDoubt;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
+import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Handlers;
@@ -18,7 +19,6 @@ import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -101,8 +101,8 @@ final class DurableActivation extends Activation {
     advance();
   }
 
-  void notified(EntityId sender, Consumer<Message> respond) {
-    inbox.notified(sender, respond);
+  void notified(Notify request, Consumer<Message> respond) {
+    inbox.notified(request, respond);
     advance();
   }
 
@@ -140,7 +140,7 @@ final class DurableActivation extends Activation {
 
   private void notifyReceivers() {
     if (phase != Phase.ENDED && snapshot != null) {
-      outbox.send(snapshot.metadata().outbox());
+      outbox.send();
     }
     advance();
   }
@@ -155,8 +155,7 @@ final class DurableActivation extends Activation {
     }
     inbox.fetch(snapshot.metadata());
     List<Turn.Mail> mail = inbox.take();
-    Map<EntityId, Long> acknowledgements = outbox.acknowledgements();
-    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && acknowledgements.isEmpty()) {
+    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && !outbox.needsTurn()) {
       return;
     }
     List<Turn.Call> calls = new ArrayList<>(requests.size());
@@ -165,7 +164,10 @@ final class DurableActivation extends Activation {
       calls.add(new Turn.Call(each.command, each.deadline + clockOffset));
     }
     wakesInTurn = wakes.size();
-    run(snapshot, new Turn.Input(acknowledgements, wakesInTurn > 0, mail, calls), List.of());
+    run(
+        snapshot,
+        new Turn.Input(outbox.acknowledgements(), wakesInTurn > 0, mail, calls),
+        List.of());
   }
 
   private void load() {
@@ -184,6 +186,7 @@ final class DurableActivation extends Activation {
     version = stored.version();
     clockOffset = stored.time() - millis();
     phase = Phase.IDLE;
+    outbox.update(version, stored.snapshot().metadata().outbox());
     notifyReceivers();
   }
 
@@ -281,7 +284,8 @@ final class DurableActivation extends Activation {
     inbox.committed(output.acknowledgements());
     outbox.committed(input.acknowledgements());
     output.timerFailure().ifPresent(problem -> host.warnings().report(entity, problem));
-    outbox.send(after.metadata().outbox());
+    outbox.update(version, after.metadata().outbox());
+    outbox.send();
     if (isStopping) {
       end(NOT_OWNER);
     } else if (!table.resize(this, BASE_BYTES + 2 * output.bytes())) {

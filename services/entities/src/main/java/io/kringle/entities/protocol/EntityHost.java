@@ -67,8 +67,7 @@ final class EntityHost {
 
   void notified(Notify request, Consumer<Message> respond) {
     if (activate(request.entity(), true, respond) instanceof DurableActivation durable) {
-      durable.admit(
-          request.sender().bytes(), respond, once -> durable.notified(request.sender(), once));
+      durable.admit(request.bytes(), respond, once -> durable.notified(request, once));
     }
   }
 

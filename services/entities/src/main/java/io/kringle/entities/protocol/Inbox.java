@@ -3,6 +3,7 @@ package io.kringle.entities.protocol;
 import io.kringle.common.Failure;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Acknowledged;
+import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Cursor;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,9 @@ final class Inbox {
 
   /** The notifications that arrived since their sender's last fetch began. */
   private final Map<EntityId, List<Consumer<Message>>> waiting = new LinkedHashMap<>();
+
+  /** The latest notification of each waiting sender, if it has an excerpt. */
+  private final Map<EntityId, Notify> excerpts = new HashMap<>();
 
   private final Map<EntityId, Fetch> fetches = new LinkedHashMap<>();
 
@@ -70,7 +75,13 @@ final class Inbox {
     this.onChange = onChange;
   }
 
-  void notified(EntityId sender, Consumer<Message> respond) {
+  void notified(Notify request, Consumer<Message> respond) {
+    excerpts.compute(
+        request.sender(), (sender, earlier) -> request.excerpt().isEmpty() ? null : request);
+    enqueue(request.sender(), respond);
+  }
+
+  private void enqueue(EntityId sender, Consumer<Message> respond) {
     waiting.computeIfAbsent(sender, absent -> new ArrayList<>()).add(respond);
   }
 
@@ -107,17 +118,47 @@ final class Inbox {
     }
   }
 
+  /** An excerpt stands for the outbox only if a read finds the version that it was taken from. */
   private void start(Fetch fetch, long cursor) {
     fetches.put(fetch.sender, fetch);
+    Notify notification = excerpts.remove(fetch.sender);
+    if (notification == null) {
+      readOutbox(fetch, cursor);
+      return;
+    }
+    read(
+        fetch,
+        Records.Parts.VERSION,
+        stored -> {
+          if (stored.version() == notification.version()) {
+            return arrived(fetch, cursor, notification.excerpt());
+          }
+          readOutbox(fetch, cursor);
+          return Optional.empty();
+        });
+  }
+
+  private void readOutbox(Fetch fetch, long cursor) {
+    read(
+        fetch,
+        Records.Parts.ATTACHMENT,
+        stored -> arrived(fetch, cursor, stored.snapshot().metadata().outbox()));
+  }
+
+  /** Reads the sender's record. The fetch ends if that fails, or if {@code next} has a response. */
+  private void read(
+      Fetch fetch,
+      Records.Parts parts,
+      Function<EntityRecords.Stored, Optional<? extends Message>> next) {
     records.read(
         fetch.sender,
-        Records.Parts.ATTACHMENT,
+        parts,
         EntityRecords.MAX_TIMEOUT,
         result -> {
           if (fetches.get(fetch.sender) == fetch) {
             result
                 .fold(
-                    stored -> arrived(fetch, cursor, stored.snapshot().metadata().outbox()),
+                    next,
                     failure ->
                         Optional.of(new Rejected(Failure.Kind.UNAVAILABLE, failure.message())))
                 .ifPresent(response -> end(fetch, response));
@@ -170,7 +211,7 @@ final class Inbox {
   void reset() {
     for (Fetch fetch : List.copyOf(fetches.values())) {
       remove(fetch);
-      fetch.notifications.forEach(respond -> notified(fetch.sender, respond));
+      fetch.notifications.forEach(respond -> enqueue(fetch.sender, respond));
     }
     inTurn = List.of();
   }

@@ -22,6 +22,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -182,7 +183,7 @@ final class Maintenance {
           "only the oldest message to %s can be dropped, which is %d"
               .formatted(message.to(), oldest.id()));
     }
-    draft.acknowledge(message.to(), id);
+    draft.acknowledge(Collections.singletonMap(message.to(), id));
     return new Removed(true);
   }
 

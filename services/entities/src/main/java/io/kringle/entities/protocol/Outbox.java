@@ -11,12 +11,12 @@ import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Notifies the receivers of a durable entity's committed messages, and collects their
@@ -29,6 +29,13 @@ final class Outbox {
   /** Slightly less than the shortest alarm, so that each alarm causes a retry. */
   private static final long RETRY_NANOS = Duration.ofMillis(900).toNanos();
 
+  /**
+   * A receiver gets an excerpt if the outbox has this many times as many messages as are its own.
+   */
+  private static final int EXCERPT_RATIO = 32;
+
+  private static final int MAX_EXCERPT_BYTES = 16 * 1024;
+
   private final EntityId entity;
   private final HostContext host;
   private final Runnable onChange;
@@ -37,6 +44,13 @@ final class Outbox {
 
   /** The receivers that have failed, with the time of that, oldest first. */
   private final Map<EntityId, Long> failedAt = new LinkedHashMap<>();
+
+  private long version;
+  private int size;
+  private Map<EntityId, List<Outgoing>> byReceiver = Collections.emptyMap();
+
+  /** The receivers that {@link #send} has not considered since the last update. */
+  private Iterator<EntityId> unvisited = Collections.emptyIterator();
 
   Outbox(EntityId entity, HostContext host, Runnable onChange) {
     this.entity = entity;
@@ -48,25 +62,55 @@ final class Outbox {
     return notifying.isEmpty() && acknowledged.isEmpty();
   }
 
+  /** Takes over the outbox of a committed version. */
+  void update(long committedVersion, List<Outgoing> committed) {
+    version = committedVersion;
+    size = committed.size();
+    byReceiver =
+        committed.isEmpty()
+            ? Collections.emptyMap()
+            : committed.stream()
+                .collect(
+                    Collectors.groupingBy(Outgoing::to, LinkedHashMap::new, Collectors.toList()));
+    failedAt.keySet().retainAll(byReceiver.keySet());
+    unvisited = byReceiver.keySet().iterator();
+  }
+
   /** Notifies the receivers that are not being notified. Those that have failed go last. */
-  void send(List<Outgoing> committed) {
-    if (committed.isEmpty()) {
-      failedAt.clear();
-      return;
+  void send() {
+    while (hasCapacity() && unvisited.hasNext()) {
+      EntityId receiver = unvisited.next();
+      if (!failedAt.containsKey(receiver) && isWaiting(receiver)) {
+        notifyReceiver(receiver);
+      }
     }
-    Set<EntityId> receivers = new LinkedHashSet<>();
-    committed.forEach(message -> receivers.add(message.to()));
-    failedAt.keySet().retainAll(receivers);
-    long now = host.world().now();
-    Stream.concat(
-            receivers.stream().filter(receiver -> !failedAt.containsKey(receiver)),
-            failedAt.entrySet().stream()
-                .filter(failure -> now - failure.getValue() >= RETRY_NANOS)
-                .map(Map.Entry::getKey))
-        .filter(receiver -> !notifying.contains(receiver) && !acknowledged.containsKey(receiver))
-        .limit(MAX_CONCURRENCY - notifying.size())
-        .toList()
-        .forEach(this::notifyReceiver);
+    if (hasCapacity() && !failedAt.isEmpty()) {
+      long now = host.world().now();
+      failedAt.entrySet().stream()
+          .takeWhile(failure -> now - failure.getValue() >= RETRY_NANOS)
+          .map(Map.Entry::getKey)
+          .filter(this::isWaiting)
+          .limit(MAX_CONCURRENCY - notifying.size())
+          .toList()
+          .forEach(this::notifyReceiver);
+    }
+  }
+
+  private boolean hasCapacity() {
+    return notifying.size() < MAX_CONCURRENCY;
+  }
+
+  private boolean isWaiting(EntityId receiver) {
+    return !notifying.contains(receiver) && !acknowledged.containsKey(receiver);
+  }
+
+  /** Returns the messages to a receiver if they spare it the read of a far larger outbox. */
+  private List<Outgoing> excerpt(EntityId receiver) {
+    List<Outgoing> own = byReceiver.getOrDefault(receiver, List.of());
+    boolean isWorthwhile =
+        size >= EXCERPT_RATIO * own.size()
+            && own.stream().mapToInt(Outgoing::bytes).sum() <= MAX_EXCERPT_BYTES;
+    return isWorthwhile ? own : List.of();
   }
 
   private void notifyReceiver(EntityId receiver) {
@@ -74,12 +118,12 @@ final class Outbox {
     host.routing()
         .ask(
             receiver.position(),
-            new Notify(receiver, entity),
+            new Notify(receiver, entity, version, excerpt(receiver)),
             OPTIONS,
             result -> {
               notifying.remove(receiver);
               failedAt.remove(receiver);
-              if (!answered(receiver, result)) {
+              if (!answered(receiver, result) && byReceiver.containsKey(receiver)) {
                 failedAt.put(receiver, host.world().now());
               }
               onChange.run();
@@ -106,6 +150,17 @@ final class Outbox {
 
   private void report(EntityId receiver, String reason) {
     host.warnings().report(entity, "its message to " + receiver + " fails: " + reason);
+  }
+
+  /**
+   * Returns whether the acknowledgements are worth a turn of their own. A turn rewrites the whole
+   * outbox, so while the notifications are at their limit, it waits until half of the receivers
+   * have answered. Acknowledgements that are lost meanwhile are repeated from the receivers'
+   * cursors.
+   */
+  boolean needsTurn() {
+    return !acknowledged.isEmpty()
+        && (hasCapacity() || 2 * acknowledged.size() >= byReceiver.size());
   }
 
   /** Returns the acknowledgements for a new turn. */

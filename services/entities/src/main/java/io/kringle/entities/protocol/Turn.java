@@ -100,7 +100,7 @@ final class Turn {
     if (input.isWoken()) {
       draft.requireWrite();
     }
-    input.acknowledgements().forEach(draft::acknowledge);
+    draft.acknowledge(input.acknowledgements());
     Optional<String> timerFailure = fireTimers();
     List<Acknowledged> acknowledgements = new ArrayList<>();
     input.mail().forEach(mail -> acknowledgements.add(receive(mail)));

@@ -51,7 +51,8 @@ final class OutgoingCommands {
     if (!share.tryTake(entity.type(), entity.key(), bytes)) {
       return calls.failed(
           KringleException.overloaded(
-              "this node has sent too many commands: " + share.describe(entity.type(), entity.key()),
+              "this node has sent too many commands: "
+                  + share.describe(entity.type(), entity.key()),
               RETRY_AFTER));
     }
     boolean isCounted = inFlight.tryBegin();
