@@ -103,8 +103,18 @@ final class StalledHandlerTest {
   void detectsCallbackBlockedOnLockOfWaitingHandler() {
     node.clock().after(Duration.ZERO, this::sleepWithLock);
     ring.run(Duration.ZERO);
+    node.store().put("key", "value").thenRun(this::needLock);
+    assertThat(assertStalls("a callback of a future", "needLock"))
+        .hasMessageContaining("a lock that a task scheduled on KringleClock");
+  }
+
+  @Test
+  void detectsCallbackOnEventLoopBlockedOnLockOfWaitingHandler() {
+    node.clock().after(Duration.ZERO, this::sleepWithLock);
+    ring.run(Duration.ZERO);
     assertBlockedTest(
-        catchThrowable(() -> node.store().put("key", "value").thenRun(this::needLock).await()));
+        catchThrowable(
+            () -> node.store().put("key", "value").onLoop().thenRun(this::needLock).await()));
   }
 
   @Test
