@@ -43,7 +43,7 @@ final class OptimisticTransaction<T> {
    * A transaction is {@linkplain Turn#isOverdue overdue} this long after its first conflict, or
    * after half of its attempts.
    */
-  private static final Duration PATIENCE = Duration.ofMillis(Turn.MAX_MILLIS);
+  private static final Duration OVERDUE_AFTER = Duration.ofMillis(Turn.MAX_MILLIS);
 
   private final Store store;
   private final Transactions records;
@@ -91,7 +91,7 @@ final class OptimisticTransaction<T> {
     void takeTurns() {
       ticket = ticket == 0 ? records.nextTicket() : ticket;
       boolean isLate =
-          since(firstConflictAt).compareTo(PATIENCE) >= 0 || attempts >= MAX_ATTEMPTS / 2;
+          since(firstConflictAt).compareTo(OVERDUE_AFTER) >= 0 || attempts >= MAX_ATTEMPTS / 2;
       Turn turn = new Turn(turnId, ticket, turnMillis, isLate && load.mayWrite);
       fetch(
           List.copyOf(turns),
@@ -287,8 +287,8 @@ final class OptimisticTransaction<T> {
       // Many older transactions may be in line.
       return timeLimit();
     }
-    Duration left = PATIENCE.minus(since(firstConflictAt));
-    return left.compareTo(Duration.ZERO) > 0 ? left : PATIENCE;
+    Duration left = OVERDUE_AFTER.minus(since(firstConflictAt));
+    return left.compareTo(Duration.ZERO) > 0 ? left : OVERDUE_AFTER;
   }
 
   private void leaveQueues() {

@@ -39,7 +39,7 @@ final class UnknownProperties extends DeserializationProblemHandler {
       Object owner,
       String name)
       throws IOException {
-    // A getter without a field computes its property anew for each write.
+    // A getter without a field recomputes its property for each write.
     if (isWritten.test(owner.getClass(), name)) {
       parser.skipChildren();
     } else {
