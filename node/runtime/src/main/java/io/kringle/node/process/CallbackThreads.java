@@ -5,8 +5,9 @@ import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.Handlers;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the callbacks of a node's futures on the application's executor, or else on a pool of their
@@ -51,11 +52,13 @@ final class CallbackThreads implements Completer {
     Executor limited = pool.concurrent(NAME);
     Executor awaited = pool.concurrent(NAME, Integer.MAX_VALUE);
     return (completion, demand) -> {
-      AtomicBoolean isClaimed = new AtomicBoolean();
+      // Derived stages keep the demand, which must not keep the result.
+      AtomicReference<@Nullable Runnable> unclaimed = new AtomicReference<>(completion);
       Runnable once =
           () -> {
-            if (!isClaimed.getAndSet(true)) {
-              completion.run();
+            Runnable claimed = unclaimed.getAndSet(null);
+            if (claimed != null) {
+              claimed.run();
             }
           };
       demand.whenRaised(() -> awaited.execute(once));
