@@ -360,9 +360,10 @@ final class TaskDispatcher {
     return Optional.ofNullable(max);
   }
 
+  /** A poll that may not wait is exempt: its worker would repeat it without a pause. */
   private boolean awaitsHandover(Worker worker) {
     return partition.context.now() - worker.firstSeen < HANDOVER.toNanos()
-        && partitions() == 1
+        && worker.poll.filter(this::mayWait).isPresent()
         && (partition.attempts.values().stream()
                 .anyMatch(attempt -> attempt.claim().session() != worker.session)
             || workers.values().stream()
