@@ -364,6 +364,9 @@ class LyingClientTest {
         new EntityMessage.Invoke(new EntityId("secret", OWN), command, 1, 1, 0, 1, false, 1_000);
 
     assertDenied(ring.liar(grant(ADMIN, OWN)).ask(invoke));
+    assertDenied(
+        ring.liar(grant(ADMIN, OWN))
+            .ask(new EntityMessage.Cancel(new EntityId("secret", OWN), 1, 1)));
   }
 
   private static int shardOf(String lease) {

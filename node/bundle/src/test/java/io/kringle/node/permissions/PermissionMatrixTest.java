@@ -59,11 +59,14 @@ class PermissionMatrixTest {
       KringlePeers.list KringleBlobs.put KringleBlobs.read
       """;
 
-  /** The messages that need a failure, a NAT, a large tree, a lasting watch or another client. */
+  /**
+   * The messages that need a failure, a cancellation, a NAT, a large tree, a lasting watch or
+   * another client.
+   */
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
       Hop Suspected Call PunchOffer PunchAnswer Adopt Refresh AskClient
-      ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat
+      ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat Cancel
       """;
 
   private static final ApiCoverage COVERAGE = new ApiCoverage();
