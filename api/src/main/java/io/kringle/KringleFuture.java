@@ -86,7 +86,8 @@ public interface KringleFuture<T> extends CompletionStage<T> {
    * are ordinary ones, so you can pass them on without passing on the event loop.
    *
    * <pre>{@code
-   * store.get("greeting").onLoop().thenAccept(entry -> reads.increment());
+   * Queue<StoreEntry> entries = new ConcurrentLinkedQueue<>();
+   * node.store().get("greeting").onLoop().thenAccept(entries::add);
    * }</pre>
    */
   KringleFuture<T> onLoop();
