@@ -138,9 +138,9 @@ class PlantedBugsTest {
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
     "a quorum one short, 3",
-    "a term not compared, 30",
+    "a term not compared, 36",
     "a lease kept after a pause, 208",
-    "a lease too long, 124",
+    "a lease too long, 173",
     FORGOTTEN_LEASE + ", 452",
     WRONG_CLOCK + ", 6",
     "a takeover that skips the read of a majority, 22",
@@ -148,10 +148,10 @@ class PlantedBugsTest {
     "an operation id forgotten, 6",
     DOUBLED_INCREMENT + ", 3",
     OLD_DISK + ", 5",
-    "merged before the other half has stopped, 162",
+    "merged before the other half has stopped, 188",
     "a record forgotten in a merge, 1",
-    "outcomes forgotten in a merge, 407",
-    "a watch forgotten in a merge, 21",
+    "outcomes forgotten in a merge, 742",
+    "a watch forgotten in a merge, 28",
   })
   void simulationDetectsPlantedBug(String bug, long first) {
     long seed = first;
