@@ -23,6 +23,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.ReadValues;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -208,10 +209,28 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   /** Serializes a decision, whose value is the next version of {@code previous} if there is one. */
   Update<byte[]> encode(Optional<Original<V>> previous, Update<V> update) {
+    return previous.isPresent()
+        ? encode(update, value -> type.replace(previous.get(), value))
+        : encodeWhole(update, type::write);
+  }
+
+  /** Serializes a transaction's put, whose value may be a modified copy of one that was read. */
+  Update<byte[]> encodeCopy(String storeKey, Update<V> put, ReadValues read) {
+    return encodeWhole(
+        put,
+        value ->
+            read.sourceOf(storeKey, value)
+                .map(source -> type.write(source, value))
+                .orElseGet(() -> type.write(value)));
+  }
+
+  private Update<byte[]> encodeWhole(Update<V> update, Function<V, byte[]> writer) {
+    return encode(update, writer).withContentType(update.contentType(type.contentType()));
+  }
+
+  private Update<byte[]> encode(Update<V> update, Function<V, byte[]> writer) {
     try {
-      return previous.isPresent()
-          ? update.map(value -> type.replace(previous.get(), value))
-          : update.map(type::write).withContentType(update.contentType(type.contentType()));
+      return update.map(writer);
     } catch (IllegalArgumentException unwritable) {
       throw new UpdateFunction.InvalidValueException(unwritable);
     }

@@ -12,6 +12,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.json.ReadValues;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.store.protocol.KeyValues;
@@ -35,6 +36,7 @@ final class LiveTransaction implements Transaction {
   private final Set<String> keys = new HashSet<>();
   private final Map<String, StoreEntry> reads = new HashMap<>();
   private final Map<String, Write> writes = new LinkedHashMap<>();
+  private final ReadValues readValues = new ReadValues();
 
   /** The oldest fencing token with which each key was written; a later write may build on that. */
   private final Map<String, Long> tokens = new HashMap<>();
@@ -125,6 +127,10 @@ final class LiveTransaction implements Transaction {
     return new LiveTransactionalMap<>(this, live, live.token() > 0 ? live.token() : token);
   }
 
+  ReadValues readValues() {
+    return readValues;
+  }
+
   /** Stages a write. An update that keeps anything must follow a read of its key. */
   void write(String key, Update<byte[]> update, long guard) {
     use(key);
@@ -143,6 +149,7 @@ final class LiveTransaction implements Transaction {
       writes.put(key, write);
       checkBytes();
     } else if (update.writes()) {
+      readValues.deleted(key);
       writes.remove(key);
       if (current(key).isPresent()) {
         writes.put(

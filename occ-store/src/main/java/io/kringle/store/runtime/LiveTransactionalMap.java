@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.StoreEntry;
 import io.kringle.TransactionalMap;
 import io.kringle.Update;
 import io.kringle.node.spi.json.Original;
@@ -15,36 +16,47 @@ record LiveTransactionalMap<V>(LiveTransaction transaction, LiveMap<V> map, long
   @Override
   public List<Optional<V>> getAll(List<String> keys) {
     return transaction.getAll(keys.stream().map(map::storeKey).toList()).stream()
-        .map(entry -> map.decode(entry.key(), entry.value()))
+        .map(entry -> read(entry).map(Original::value))
         .toList();
+  }
+
+  private Optional<Original<V>> read(StoreEntry entry) {
+    Optional<Original<V>> read = map.decodeOriginal(entry);
+    read.ifPresent(value -> transaction.readValues().add(entry.key(), value));
+    return read;
   }
 
   @Override
   public void put(String key, V value) {
-    write(key, Optional.empty(), Update.set(value).withoutExpiry());
+    put(key, Update.set(value).withoutExpiry());
   }
 
   @Override
   public void put(String key, V value, Duration timeToLive) {
-    write(key, Optional.empty(), Update.set(value).withTimeToLive(timeToLive));
+    put(key, Update.set(value).withTimeToLive(timeToLive));
+  }
+
+  private void put(String key, Update<V> update) {
+    write(key, storeKey -> map.encodeCopy(storeKey, update, transaction.readValues()));
   }
 
   @Override
   public void delete(String key) {
-    write(key, Optional.empty(), Update.delete());
+    write(key, storeKey -> Update.delete());
   }
 
   @Override
   public void update(String key, Function<Optional<V>, Update<V>> change) {
-    Optional<Original<V>> previous = map.decodeOriginal(transaction.get(map.storeKey(key)));
-    write(key, previous, change.apply(previous.map(Original::value)));
+    Optional<Original<V>> previous = read(transaction.get(map.storeKey(key)));
+    Update<V> update = change.apply(previous.map(Original::value));
+    write(key, storeKey -> map.encode(previous, update));
   }
 
-  private void write(String key, Optional<Original<V>> previous, Update<V> update) {
+  private void write(String key, Function<String, Update<byte[]>> encoder) {
     transaction.checkOpen();
     String storeKey = map.storeKey(key);
     try {
-      transaction.write(storeKey, map.encode(previous, update), token);
+      transaction.write(storeKey, encoder.apply(storeKey), token);
     } catch (UpdateFunction.InvalidValueException unwritable) {
       throw transaction.reject(String.valueOf(unwritable.getMessage()));
     }

@@ -1,0 +1,129 @@
+package io.kringle.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.TransactionalMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A modified copy that a transaction puts keeps the unknown fields of its own source. */
+final class ModifiedCopyTest {
+  private static final String ANN = "{'name':'Ann','meal':'fish','passport':'A'}";
+  private static final String BOB = "{'name':'Bob','meal':'fish','passport':'B'}";
+
+  record Passenger(String name, String meal) {
+    Passenger withMeal(String other) {
+      return new Passenger(name, other);
+    }
+  }
+
+  record Account(long balance) {}
+
+  record Seat(int number, int passenger) {}
+
+  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start();
+  private final Kringle node = ring.node(0);
+
+  @AfterEach
+  void stop() {
+    ring.close();
+  }
+
+  @Test
+  void aCopyKeepsTheFieldsOfItsSource() {
+    assertThat(after(ANN, BOB, Passenger.class, map -> map.put("1", at(map, "1").withMeal("soup"))))
+        .containsExactly(ANN.replace("fish", "soup"), BOB);
+  }
+
+  @Test
+  void copiesThatSwapTheirKeysTakeTheirFieldsAlong() {
+    String cy = "{'name':'Cy','meal':'fish'}";
+    for (String other : List.of(BOB, cy)) {
+      Consumer<TransactionalMap<Passenger>> swap =
+          map -> {
+            Passenger second = at(map, "2");
+            map.put("2", at(map, "1").withMeal("soup"));
+            map.put("1", second.withMeal("soup"));
+          };
+      assertThat(after(ANN, other, Passenger.class, swap))
+          .containsExactly(other.replace("fish", "soup"), ANN.replace("fish", "soup"));
+    }
+  }
+
+  @Test
+  void aValueOfNumbersContinuesThatOfItsKey() {
+    Consumer<TransactionalMap<Account>> transfer =
+        map -> {
+          map.put("1", new Account(at(map, "1").balance() - 10));
+          map.put("2", new Account(at(map, "2").balance() + 10));
+        };
+    assertThat(after("{'balance':20,'tier':1}", "{'balance':10,'tier':2}", Account.class, transfer))
+        .containsExactly("{'balance':10,'tier':1}", "{'balance':20,'tier':2}");
+  }
+
+  @Test
+  void aValueThatMixesTwoOthersIsRefused() {
+    assertRefused(
+        ANN, BOB, Passenger.class, map -> map.put("1", at(map, "1").withMeal(at(map, "2").meal())));
+    assertRefused(
+        "{'number':1,'passenger':7,'passport':'A'}",
+        "{'number':2,'passenger':8,'passport':'B'}",
+        Seat.class,
+        map -> map.put("1", new Seat(at(map, "1").number(), at(map, "2").passenger())));
+  }
+
+  @Test
+  void aValueThatOnlyResemblesTheReplacedOneIsRefusedUnlessThatIsDeleted() {
+    Consumer<TransactionalMap<Passenger>> read = map -> map.get("1");
+    Consumer<TransactionalMap<Passenger>> put = map -> map.put("1", new Passenger("Cy", "fish"));
+    assertRefused(ANN, BOB, Passenger.class, read.andThen(put));
+    assertThat(after(ANN, BOB, Passenger.class, read.andThen(m -> m.delete("1")).andThen(put)))
+        .containsExactly("{'name':'Cy','meal':'fish'}", BOB);
+  }
+
+  @Test
+  void nothingIsRefusedWithoutUnknownFields() {
+    String ann = "{'name':'Ann','meal':'fish'}";
+    String bob = "{'name':'Bob','meal':'soup'}";
+    Consumer<TransactionalMap<Passenger>> mix =
+        map -> map.put("1", at(map, "1").withMeal(at(map, "2").meal()));
+    assertThat(after(ann, bob, Passenger.class, mix))
+        .containsExactly(ann.replace("fish", "soup"), bob);
+  }
+
+  private static <V> V at(TransactionalMap<V> map, String key) {
+    return map.get(key).orElseThrow();
+  }
+
+  private <V> void assertRefused(
+      String first, String second, Class<V> type, Consumer<TransactionalMap<V>> function) {
+    assertThatThrownBy(() -> after(first, second, type, function))
+        .hasMessageContaining("change the value with update");
+    assertThat(stored()).containsExactly(first, second);
+  }
+
+  /** Stores two values, and returns them after a transaction. */
+  private <V> List<String> after(
+      String first, String second, Class<V> type, Consumer<TransactionalMap<V>> function) {
+    get(node.store().put("m/1", first.replace('\'', '"')));
+    get(node.store().put("m/2", second.replace('\'', '"')));
+    get(node.store().transact(tx -> function.accept(tx.map(node.store().map("m", type)))));
+    return stored();
+  }
+
+  private List<String> stored() {
+    return List.of("m/1", "m/2").stream()
+        .map(key -> get(node.store().get(key)).text().orElseThrow().replace('"', '\''))
+        .toList();
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    return ring.get(stage, Duration.ofMinutes(1));
+  }
+}
