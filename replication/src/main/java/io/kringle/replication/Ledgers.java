@@ -1,6 +1,7 @@
 package io.kringle.replication;
 
 import io.kringle.Retention;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
@@ -143,6 +144,15 @@ public interface Ledgers {
 
     /** Called when this node has gained or lost the leadership of some ledgers. */
     void onLeadershipChanged();
+
+    /**
+     * Returns a check that must pass before the leader appends items; empty if they need none. If
+     * its result is false, the append fails with {@code REFUSED}; if it fails, the appender
+     * retries. Later appends may overtake one that is being checked.
+     */
+    default Optional<Async<Boolean>> validation(LedgerName ledger, List<Bytes> items) {
+      return Optional.empty();
+    }
   }
 
   /** The number of an appended item, and its number of subscribers at the leader. */

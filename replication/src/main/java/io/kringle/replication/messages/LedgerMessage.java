@@ -14,6 +14,7 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -64,6 +65,11 @@ public sealed interface LedgerMessage extends ClientMessage {
     @Override
     public Add bornAt(long applied) {
       return new Add(name, ops, payloads, at, Math.max(born, applied), token);
+    }
+
+    /** Returns the reply that rejects all items for good. */
+    public Reply refusal() {
+      return new RecordMessage.WriteAllReply(Collections.nCopies(ops.size(), new NotNext()));
     }
 
     /** Returns the size of the payloads. */
@@ -186,6 +192,9 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** Rejects an append without effect, because its required number is not the next one. */
+  /**
+   * Rejects an append without effect, because its required number is not the next one, or it has
+   * failed its {@linkplain Ledgers.Listener#validation validation}.
+   */
   record NotNext() implements LedgerMessage, MutationReply {}
 }

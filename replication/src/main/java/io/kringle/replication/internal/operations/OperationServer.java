@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Async;
 import io.kringle.common.Callbacks;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
@@ -402,8 +403,16 @@ public final class OperationServer {
 
   private void add(
       Optional<String> token, LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
-    leading(add.ledger(), reply)
-        .ifPresent(here -> here.add(add.chargedTo(token.orElse(add.token())), reply));
+    LedgerMessage.Add charged = add.chargedTo(token.orElse(add.token()));
+    Runnable append = () -> leading(add.ledger(), reply).ifPresent(at -> at.add(charged, reply));
+    Optional<Async<Boolean>> check = node.ledgerListeners.validation(add.name(), add.payloads());
+    if (check.isEmpty()) {
+      append.run();
+    } else if (leading(add.ledger(), reply).isPresent()) {
+      Runnable refuse = () -> reply.accept(add.refusal());
+      Consumer<Boolean> decide = isValid -> (isValid ? append : refuse).run();
+      check.get().start(it -> it.proceed(failed -> reply.accept(new ClientMessage.Busy()), decide));
+    }
   }
 
   private void addAll(

@@ -98,9 +98,11 @@ public final class RingLedgers implements Ledgers {
     return reply instanceof LedgerMessage.NotNext
         ? Result.failed(
             Failure.Kind.REFUSED,
-            "cannot append at sequence number "
-                + at
-                + ": it is not the next free number of the ledger (append-only log)")
+            at == LedgerMessage.Add.ANYWHERE
+                ? "the leader of the ledger has rejected the item as invalid"
+                : "cannot append at sequence number "
+                    + at
+                    + ": it is not the next free number of the ledger (append-only log)")
         : OperationClient.as(
             LedgerMessage.Added.class,
             added -> new Appended(added.sequence(), added.audience()),
