@@ -84,7 +84,8 @@ final class RoutedMessage {
         hop.origin().equals(from) ? from : hop.origin(),
         hop.request(),
         hop.body(),
-        hop.hops(),
+        // A sender must not make a hop look like none.
+        Math.max(1, hop.hops()),
         from,
         hop.sequence());
   }

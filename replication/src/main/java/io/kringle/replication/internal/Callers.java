@@ -5,8 +5,9 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the tokens to which the requests to collections are charged. */
+/** Finds the tokens to which requests are charged. */
 public final class Callers {
   /** Returns the token of a sender that is a client, which replaces whatever it claims. */
   public Function<Id, Optional<String>> ofClient = sender -> Optional.empty();
@@ -16,4 +17,44 @@ public final class Callers {
 
   /** The token of the latest request that was passed to a handler. */
   public String current = FairShare.ANONYMOUS;
+
+  /** The sender of the request that is being served. Its token is looked up only on demand. */
+  private @Nullable Id sender;
+
+  private String claimed = FairShare.ANONYMOUS;
+
+  /** Serves a request, so that queues can find its {@link #token}. */
+  public void serve(Id from, Runnable action) {
+    run(from, FairShare.ANONYMOUS, action);
+  }
+
+  /** Notes the token that the request names, which counts only if a member has sent it. */
+  public void claim(String token) {
+    claimed = sender == null ? FairShare.ANONYMOUS : token;
+  }
+
+  /** Returns an action that continues the current request, in whichever step it runs. */
+  public Runnable bind(Runnable action) {
+    Id from = sender;
+    String token = claimed;
+    return () -> run(from, token, action);
+  }
+
+  private void run(@Nullable Id from, String token, Runnable action) {
+    Id outerSender = sender;
+    String outerToken = claimed;
+    sender = from;
+    claimed = token;
+    try {
+      action.run();
+    } finally {
+      sender = outerSender;
+      claimed = outerToken;
+    }
+  }
+
+  /** Returns the token of the request that is being served; anonymous for a node's own work. */
+  public String token() {
+    return sender == null ? FairShare.ANONYMOUS : ofClient.apply(sender).orElse(claimed);
+  }
 }

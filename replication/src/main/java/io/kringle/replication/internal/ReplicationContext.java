@@ -142,7 +142,7 @@ public final class ReplicationContext {
     this.pressure = new PressureMonitor(world, storage);
     this.intents = new KnownIntents(world);
     this.keyIndex = new KeyIndex(this);
-    this.waiting = new WaitingRequests(storage);
+    this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);

@@ -8,13 +8,15 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Holds the requests of a node whose data is being loaded from disk. A request waits before it is
  * checked in any way, so to the protocol its wait is a delay in the network.
  *
  * <p>Invariants: ordered requests for one id start in the order of their arrival. Ordered and
- * unordered requests each count for at most {@value #MAX_BYTES} bytes; further ones are rejected.
+ * unordered requests each count for at most {@value #MAX_BYTES} bytes; further ones are rejected,
+ * and so are those of a token that has had its share.
  */
 public final class WaitingRequests {
   static final long MAX_BYTES = 16 << 20;
@@ -26,17 +28,25 @@ public final class WaitingRequests {
   static final int UNORDERED_BYTES = 32 * 1_024;
 
   private final ArcStorage storage;
+  private final Callers callers;
+  private final Supplier<String> caller;
 
   /** The first request of each queue is loading, or about to start. */
   private final Map<Id, Deque<Request>> queues = new HashMap<>();
 
-  private long orderedBytes;
-  private long unorderedBytes;
+  private final QueueShares ordered = new QueueShares(Integer.MAX_VALUE, MAX_BYTES);
+  private final QueueShares unordered = new QueueShares(Integer.MAX_VALUE, MAX_BYTES);
 
-  private record Request(long bytes, Reads reads, Runnable start) {}
+  private record Request(String payer, long bytes, Reads reads, Runnable start) {
+    boolean fits(QueueShares queue) {
+      return queue.bytes() + bytes <= MAX_BYTES && queue.admits(payer, 1);
+    }
+  }
 
-  WaitingRequests(ArcStorage storage) {
+  WaitingRequests(ArcStorage storage, Callers callers) {
     this.storage = storage;
+    this.callers = callers;
+    this.caller = callers::token;
   }
 
   /**
@@ -47,8 +57,9 @@ public final class WaitingRequests {
    * @return false if too many requests wait, so that this one never starts
    */
   public boolean inOrder(Id id, int bytes, Reads reads, Runnable start) {
-    Request request = new Request(ORDERED_BYTES + (long) bytes, reads, start);
-    boolean fits = orderedBytes + request.bytes() <= MAX_BYTES;
+    Request request =
+        new Request(ordered.payer(1, caller), ORDERED_BYTES + (long) bytes, reads, start);
+    boolean fits = request.fits(ordered);
     Deque<Request> queue = queues.isEmpty() ? null : queues.get(id);
     if (queue == null) {
       if (!fits) {
@@ -61,8 +72,10 @@ public final class WaitingRequests {
       }
     }
     if (fits) {
-      queues.computeIfAbsent(id, none -> new ArrayDeque<>(1)).add(request);
-      orderedBytes += request.bytes();
+      queues
+          .computeIfAbsent(id, none -> new ArrayDeque<>(1))
+          .add(new Request(request.payer(), request.bytes(), reads, callers.bind(start)));
+      ordered.add(request.payer(), request.bytes());
     }
     return fits;
   }
@@ -75,7 +88,7 @@ public final class WaitingRequests {
         return;
       }
       Request first = queue.removeFirst();
-      orderedBytes -= first.bytes();
+      ordered.remove(first.payer(), first.bytes());
       first.start().run();
     }
     queues.remove(id);
@@ -83,18 +96,20 @@ public final class WaitingRequests {
 
   /** As {@link #inOrder}, for a read of many rows, which neither waits for nor delays others. */
   public boolean inAnyOrder(int bytes, Reads reads, Runnable start) {
-    Request request = new Request(UNORDERED_BYTES + (long) bytes, reads, start);
-    if (unorderedBytes + request.bytes() > MAX_BYTES) {
+    Request request =
+        new Request(
+            unordered.payer(1, caller), UNORDERED_BYTES + (long) bytes, reads, callers.bind(start));
+    if (!request.fits(unordered)) {
       return startIfCached(request);
     }
-    unorderedBytes += request.bytes();
+    unordered.add(request.payer(), request.bytes());
     attempt(request, new Prefetch(storage));
     return true;
   }
 
   private void attempt(Request request, Prefetch prefetch) {
     if (prefetch.isReady(request.reads(), () -> attempt(request, prefetch))) {
-      unorderedBytes -= request.bytes();
+      unordered.remove(request.payer(), request.bytes());
       request.start().run();
     }
   }

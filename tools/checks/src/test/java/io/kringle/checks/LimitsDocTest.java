@@ -29,7 +29,8 @@ final class LimitsDocTest {
 
   private static final Pattern DIVIDES =
       Pattern.compile(
-          "new FairShare\\(|FairShare\\.ofStored\\(|new SharedLimit\\(|int HELD_PER_FREE");
+          "new FairShare\\(|FairShare\\.ofStored\\(|new (SharedLimit|QueueShares)\\(|int"
+              + " HELD_PER_FREE");
 
   private static final Pattern CODE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
 
@@ -43,6 +44,7 @@ final class LimitsDocTest {
           "Handover",
           "ItemCollections",
           "KringleException",
+          "QueueShares",
           "Recoveries",
           "RestoreService",
           "ServiceCalls",

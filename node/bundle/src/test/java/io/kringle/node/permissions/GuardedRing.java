@@ -171,13 +171,27 @@ final class GuardedRing implements AutoCloseable {
     }
 
     Result<Message> ask(Message request) {
+      return get(send(request));
+    }
+
+    CompletableFuture<Result<Message>> send(Message request) {
+      return send(world, 0, request);
+    }
+
+    /** Lets another member forward a request, as it would to one that accepts no connections. */
+    Result<Message> askThroughAMember(Message request) {
+      Id id = Id.ofKey("forwarder " + simulation.live().size());
+      Liar silent = new Liar(new Peer(id, new Endpoint("forwarder", 1), 1), member);
+      simulation.start(silent.self, silent::connect);
+      return get(send(silent.world, 2, request));
+    }
+
+    private CompletableFuture<Result<Message>> send(World from, int hops, Message request) {
       long number = requests.size() + 1L;
       requests.put(number, new CompletableFuture<>());
-      world.send(
-          member,
-          new Hop(
-              number, RoutingMessage.Kind.DIRECT, member.id(), self, number, 0, encode(request)));
-      return get(requests.get(number));
+      RoutingMessage.Kind kind = hops == 0 ? RoutingMessage.Kind.DIRECT : RoutingMessage.Kind.ASK;
+      from.send(member, new Hop(number, kind, member.id(), self, number, hops, encode(request)));
+      return requests.get(number);
     }
 
     /** Returns the response of a collection's handler, or the rejection as a failure. */

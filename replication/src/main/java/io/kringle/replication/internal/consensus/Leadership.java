@@ -27,7 +27,7 @@ public final class Leadership {
   private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  public final ReadQueue reads = new ReadQueue();
+  public final ReadQueue reads;
   public final Quorum members;
   public final LeaderLease lease;
   public final LeadershipTransfer transfer;
@@ -81,6 +81,7 @@ public final class Leadership {
       Function<MemberProgress, SnapshotTransfer> transfers,
       Function<Leadership, Placement> placement) {
     this.replica = replica;
+    this.reads = new ReadQueue(replica.node.callers::token);
     this.node = replica.node;
     this.roles = roles;
     this.applier = applier;

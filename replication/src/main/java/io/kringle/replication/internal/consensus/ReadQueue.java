@@ -1,9 +1,11 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.replication.internal.QueueShares;
 import io.kringle.replication.messages.ClientMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Queues reads until a majority has confirmed the leader (ReadIndex; Ongaro 2014, section 6.4). One
@@ -16,24 +18,33 @@ public final class ReadQueue {
   private static final int MAX_WAITING = 16_384;
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final QueueShares shares = new QueueShares(MAX_WAITING, Long.MAX_VALUE);
+  private final Supplier<String> caller;
   private long round;
   private boolean wanted;
 
   private record Waiting(
-      long round, long index, Read request, Consumer<ClientMessage.Reply> done) {}
+      long round, long index, String payer, Read request, Consumer<ClientMessage.Reply> done) {}
 
   /** A read that replies from the applied state, now or later. */
   public interface Read {
     void answer(Consumer<ClientMessage.Reply> done);
   }
 
+  /** {@code caller} returns the token of the read that is being added. */
+  ReadQueue(Supplier<String> caller) {
+    this.caller = caller;
+  }
+
   /** Adds a read, which also waits until {@code index}, the current commit index, is applied. */
   public void add(Read request, long index, Consumer<ClientMessage.Reply> done) {
-    if (waiting.size() >= MAX_WAITING) {
+    String payer = shares.payer(1, caller);
+    if (!shares.admits(payer, 1)) {
       done.accept(new ClientMessage.Busy());
       return;
     }
-    waiting.add(new Waiting(wantRound(), index, request, done));
+    shares.add(payer, 0);
+    waiting.add(new Waiting(wantRound(), index, payer, request, done));
   }
 
   /** Requests a round at the end of this turn; returns its number. */
@@ -67,15 +78,21 @@ public final class ReadQueue {
     while (!waiting.isEmpty()
         && waiting.peekFirst().round() <= confirmed
         && waiting.peekFirst().index() <= applied) {
-      Waiting first = waiting.removeFirst();
+      Waiting first = removeFirst();
       first.request().answer(first.done());
     }
+  }
+
+  private Waiting removeFirst() {
+    Waiting first = waiting.removeFirst();
+    shares.remove(first.payer(), 0);
+    return first;
   }
 
   /** Redirects all reads after a step-down. */
   public void end() {
     while (!waiting.isEmpty()) {
-      waiting.removeFirst().done().accept(ClientMessage.NotLeader.UNKNOWN);
+      removeFirst().done().accept(ClientMessage.NotLeader.UNKNOWN);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Deadline;
 import io.kringle.common.Deadlines;
+import io.kringle.replication.internal.Callers;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class HeldRequests {
   private static final int OVERHEAD_BYTES = 512;
 
   private final World world;
+  private final Callers callers;
   private final Deadlines deadlines;
   private final Map<String, Set<Held>> queues = new LinkedHashMap<>();
   private long totalBytes;
@@ -53,14 +55,15 @@ final class HeldRequests {
     }
   }
 
-  HeldRequests(World world) {
+  HeldRequests(World world, Callers callers) {
     this.world = world;
+    this.callers = callers;
     this.deadlines = new Deadlines(world);
   }
 
   /** Runs {@code retry} when the key is released, or else replies by the time {@code until}. */
   void hold(String key, int bytes, long until, Runnable retry, Consumer<ClientMessage.Reply> done) {
-    Held held = new Held(key, bytes + OVERHEAD_BYTES, retry, done);
+    Held held = new Held(key, bytes + OVERHEAD_BYTES, callers.bind(retry), done);
     if (totalBytes + held.bytes > MAX_BYTES || until - world.now() <= 0) {
       done.accept(new ClientMessage.Locked());
       return;

@@ -7,6 +7,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WritePressure;
+import io.kringle.replication.internal.QueueShares;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.Quorum;
 import io.kringle.replication.internal.consensus.Replica;
@@ -26,11 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Tracks the operations that the leader has appended but not yet applied, in log order. Beyond
  * {@value #MAX_PENDING} operations or about {@value #MAX_BYTES} bytes, and under {@link
- * WritePressure}, callers must retry.
+ * WritePressure}, callers must retry. So must a token that has had its share.
  */
 final class Proposals {
   private static final int MAX_PENDING = 4_096;
@@ -40,7 +42,8 @@ final class Proposals {
   private final Quorum members;
   private final Deque<Proposal> inOrder = new ArrayDeque<>();
   private final Map<Operation, Proposal> byOperation = new HashMap<>();
-  private long bytes;
+  private final QueueShares shares = new QueueShares(MAX_PENDING, MAX_BYTES);
+  private final Supplier<String> caller;
 
   /**
    * Identifies an operation. Its sender chooses the id, so the id alone could match a request of
@@ -51,12 +54,15 @@ final class Proposals {
   private static final class Proposal {
     final long index;
     final int bytes;
+    final String payer;
     final Operation op;
     Consumer<ClientMessage.Reply> done;
 
-    Proposal(long index, int bytes, Operation op, Consumer<ClientMessage.Reply> done) {
+    Proposal(
+        long index, int bytes, String payer, Operation op, Consumer<ClientMessage.Reply> done) {
       this.index = index;
       this.bytes = bytes;
+      this.payer = payer;
       this.op = op;
       this.done = done;
     }
@@ -65,6 +71,7 @@ final class Proposals {
   Proposals(Replica replica, Quorum members) {
     this.replica = replica;
     this.members = members;
+    this.caller = replica.node.callers::token;
   }
 
   int size() {
@@ -134,7 +141,8 @@ final class Proposals {
 
   /** Appends an entry for several new operations, given in the order of the entry. */
   boolean propose(Entry entry, String token, Map<OpId, Consumer<ClientMessage.Reply>> operations) {
-    Optional<ClientMessage.Reply> refusal = refusal(entry, token);
+    String payer = shares.payer(operations.size(), caller);
+    Optional<ClientMessage.Reply> refusal = refusal(entry, token, payer, operations.size());
     if (refusal.isPresent()) {
       operations.values().forEach(done -> done.accept(refusal.get()));
       return false;
@@ -149,16 +157,21 @@ final class Proposals {
     operations.forEach(
         (id, done) -> {
           Operation op = new Operation(id, entry.getClass(), target);
-          Proposal proposal = new Proposal(replica.log.last(), share, op, done);
+          Proposal proposal = new Proposal(replica.log.last(), share, payer, op, done);
           inOrder.add(proposal);
           byOperation.put(op, proposal);
-          bytes += share;
+          shares.add(payer, share);
         });
     return true;
   }
 
   /** Returns the reason why an entry cannot be proposed now, if any. */
   Optional<ClientMessage.Reply> refusal(Entry entry, String token) {
+    return refusal(entry, token, shares.payer(1, caller), 1);
+  }
+
+  private Optional<ClientMessage.Reply> refusal(
+      Entry entry, String token, String payer, int operations) {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
     }
@@ -170,7 +183,7 @@ final class Proposals {
     if (hadShare.isPresent()) {
       return Optional.of(new ClientMessage.OutOfSpace(hadShare.get()));
     }
-    boolean isFull = inOrder.size() >= MAX_PENDING || bytes >= MAX_BYTES;
+    boolean isFull = !shares.admits(payer, operations);
     return isFull || !members.arePressuresBelow(delayingPressure(entry))
         ? Optional.of(new ClientMessage.Busy())
         : Optional.empty();
@@ -212,7 +225,7 @@ final class Proposals {
     for (LogApplier.Outcome outcome : outcomes) {
       if (!inOrder.isEmpty() && inOrder.peekFirst().index == outcome.index()) {
         Proposal first = inOrder.removeFirst();
-        bytes -= first.bytes;
+        shares.remove(first.payer, first.bytes);
         byOperation.remove(first.op);
         first.done.accept(reply(outcome, audiences));
       }

@@ -65,8 +65,8 @@ public final class RecordService {
     this.proposals = new Proposals(replica, leadership.members);
     this.ledgerService = new LedgerService(replica, proposals);
     this.collections = new CollectionService(replica, leadership, proposals);
-    this.held = new HeldRequests(replica.node.world);
-    this.turns = new TransactionTurns(replica.node.world);
+    this.held = new HeldRequests(replica.node.world, replica.node.callers);
+    this.turns = new TransactionTurns(replica.node.world, replica.node.callers);
     this.pause = new DecisionPause(replica.node.world, replica::range);
     this.writer = new RecordWriter(replica, proposals, this::admit, held, turns, pause);
     this.reader = new RecordReader(replica, leadership, reads, held);
@@ -200,7 +200,7 @@ public final class RecordService {
     } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
-      leadership.transfer.hold(() -> admit(id, write, done), done);
+      leadership.transfer.hold(replica.node.callers.bind(() -> admit(id, write, done)), done);
     } else {
       write.run();
     }

@@ -3,6 +3,7 @@ package io.kringle.replication.internal.leading;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions.Turn;
+import io.kringle.replication.internal.Callers;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage.WriteRequest;
 import io.kringle.replication.messages.stored.OpId;
@@ -53,10 +54,10 @@ final class TransactionTurns {
   private record Request(
       Turn turn, long until, Runnable granted, Consumer<ClientMessage.Reply> done) {}
 
-  TransactionTurns(World world) {
+  TransactionTurns(World world, Callers callers) {
     this.world = world;
-    this.writes = new HeldRequests(world);
-    this.transactions = new HeldRequests(world);
+    this.writes = new HeldRequests(world, callers);
+    this.transactions = new HeldRequests(world, callers);
   }
 
   /** Returns the highest ticket that a leader knows after a request for a turn. */

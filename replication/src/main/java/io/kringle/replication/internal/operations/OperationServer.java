@@ -31,6 +31,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.placement.Zones;
+import io.kringle.routing.Delivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +106,7 @@ public final class OperationServer {
           reply.accept(new CutMessage.Renewed());
         });
     on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, groups)::create);
-    UpdateTurns turns = new UpdateTurns(node.world, this);
+    UpdateTurns turns = new UpdateTurns(node.world, this, node.callers);
     onWrite(
         RecordMessage.WriteRequest.class,
         (token, write, reply) -> turns.write(charged(token, write), reply));
@@ -126,11 +127,33 @@ public final class OperationServer {
         (type, handler) ->
             node.routing.onDeliver(
                 type,
-                (delivery, request, to) ->
-                    handler.serve(
+                (delivery, request, to) -> {
+                  if (hidesToken(delivery, request)) {
+                    to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
+                  } else {
+                    serve(
+                        handler,
                         delivery.origin().id(),
                         request,
-                        reply -> to.reply(visibleTo(delivery.origin(), reply)))));
+                        reply -> to.reply(visibleTo(delivery.origin(), reply)));
+                  }
+                }));
+  }
+
+  /**
+   * Whether a client's request was forwarded, as those for a member that accepts no connections
+   * are, so that its token is unknown here. The client must send it again over its own connection.
+   */
+  private boolean hidesToken(Delivery delivery, ClientMessage request) {
+    return delivery.hops() > 1
+        && delivery.origin().isClient()
+        && !(request instanceof ClientMessage.Locate)
+        && node.callers.ofClient.apply(delivery.origin().id()).isEmpty();
+  }
+
+  private void serve(
+      Handler handler, Id sender, ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    node.callers.serve(sender, () -> handler.serve(sender, request, reply));
   }
 
   private ClientMessage.Reply visibleTo(Peer caller, ClientMessage.Reply reply) {
@@ -243,12 +266,13 @@ public final class OperationServer {
   }
 
   void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
-    Objects.requireNonNull(handlers.get(request.getClass()))
-        .serve(node.self().id(), request, reply);
+    serve(
+        Objects.requireNonNull(handlers.get(request.getClass())), node.self().id(), request, reply);
   }
 
   private void handle(
       Id sender, CollectionMessage.CollectionRequest request, Consumer<ClientMessage.Reply> reply) {
+    node.callers.claim(request.token());
     leading(request.collection(), reply).ifPresent(here -> here.handle(sender, request, reply));
   }
 
@@ -279,6 +303,7 @@ public final class OperationServer {
 
   void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
     Id id = Id.ofKey(request.key());
+    node.callers.claim(request.token());
     leading(id, reply).ifPresent(here -> here.write(id, request, reply));
   }
 
@@ -403,6 +428,7 @@ public final class OperationServer {
 
   private void add(
       Optional<String> token, LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
+    node.callers.claim(add.token());
     LedgerMessage.Add charged = add.chargedTo(token.orElse(add.token()));
     Runnable append = () -> leading(add.ledger(), reply).ifPresent(at -> at.add(charged, reply));
     Optional<Async<Boolean>> check = node.ledgerListeners.validation(add.name(), add.payloads());
@@ -410,7 +436,8 @@ public final class OperationServer {
       append.run();
     } else if (leading(add.ledger(), reply).isPresent()) {
       Runnable refuse = () -> reply.accept(add.refusal());
-      Consumer<Boolean> decide = isValid -> (isValid ? append : refuse).run();
+      Runnable accept = node.callers.bind(append);
+      Consumer<Boolean> decide = isValid -> (isValid ? accept : refuse).run();
       check.get().start(it -> it.proceed(failed -> reply.accept(new ClientMessage.Busy()), decide));
     }
   }

@@ -4,6 +4,7 @@ import io.kringle.common.BackOff;
 import io.kringle.common.Timer;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.internal.Callers;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.RecordMessage.WriteReply;
@@ -49,22 +50,26 @@ final class UpdateTurns {
 
   private final World world;
   private final OperationServer server;
+  private final Callers callers;
   private final Map<String, Turn> turns = new HashMap<>();
   private long waitingBytes;
 
   private record Call(WriteRequest request, UpdateAttempt attempt, Consumer<Reply> done) {}
 
+  private record Held(Call call, Runnable propose) {}
+
   private record Conflict(Call call, WriteReply reply, long since, long commitNanos) {}
 
   /** One node's turn at a key, with the writes that wait for its end and the next nodes in line. */
   private record Turn(
-      long session, long since, Timer timeout, List<Call> held, Queue<Conflict> next) {
+      long session, long since, Timer timeout, List<Held> held, Queue<Conflict> next) {
     boolean isOf(Call call) {
       return call.request().op().session() == session;
     }
   }
 
-  UpdateTurns(World world, OperationServer server) {
+  UpdateTurns(World world, OperationServer server, Callers callers) {
+    this.callers = callers;
     this.world = world;
     this.server = server;
   }
@@ -78,7 +83,7 @@ final class UpdateTurns {
     Call call = new Call(request, request.update().get(), done);
     Turn turn = turns.get(request.key());
     if (turn != null && !turn.isOf(call) && reserve(call)) {
-      turn.held().add(call);
+      turn.held().add(new Held(call, callers.bind(() -> propose(call))));
     } else {
       propose(call);
     }
@@ -139,8 +144,8 @@ final class UpdateTurns {
       overdue.add(first);
     }
     overdue.forEach(this::report);
-    turn.held().forEach(this::release);
-    turn.held().forEach(this::propose);
+    turn.held().forEach(held -> release(held.call()));
+    turn.held().forEach(held -> held.propose().run());
   }
 
   private void report(Conflict conflict) {

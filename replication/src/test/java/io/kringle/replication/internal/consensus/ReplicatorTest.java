@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.Write;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.internal.ReplicaFixture;
@@ -28,7 +29,7 @@ final class ReplicatorTest {
 
   private final ReplicaFixture here = new ReplicaFixture(SELF, MEMBER, OTHER);
   private final Transfer transfer = new Transfer();
-  private final ReadQueue reads = new ReadQueue();
+  private final ReadQueue reads = new ReadQueue(() -> FairShare.ANONYMOUS);
   private final Replicator replicator =
       new Replicator(
           here.replica,
