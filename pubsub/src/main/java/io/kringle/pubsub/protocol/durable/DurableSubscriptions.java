@@ -45,7 +45,7 @@ public final class DurableSubscriptions {
 
   void notifyHolder(Peer peer, TakenOver notice) {
     if (context.isSelf(peer.id())) {
-      takenOver(notice);
+      context.later(() -> takenOver(notice));
     } else {
       context.world().send(peer, notice);
     }

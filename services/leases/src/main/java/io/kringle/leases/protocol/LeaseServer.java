@@ -133,10 +133,10 @@ final class LeaseServer {
     return LeaseShards.IDS.get(leases.shard());
   }
 
-  /** Tells a waiter that its lease is committed. */
+  /** Tells a waiter that its lease is committed, in a later step even if the waiter is local. */
   void granted(LeaseItem.StoredLease lease) {
     if (lease.node().id().equals(node.ring().self().id())) {
-      onLocalGranted.accept(ShardLeader.notice(lease));
+      node.world().after(Duration.ZERO, () -> onLocalGranted.accept(ShardLeader.notice(lease)));
     } else {
       node.world().send(lease.node(), ShardLeader.notice(lease));
     }
