@@ -75,7 +75,7 @@ public final class SubscribeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.matches(
-        "now|oldest|[0-9]{1,18}", "--from", "now, oldest or a sequence number", from);
+        "now|oldest|[0-9]{1,19}", "--from", "now, oldest or a sequence number", from);
     maxAttempts.ifPresent(number -> ArgumentChecks.atLeast(1, "--max-attempts", number));
     NodeClient client = node.client();
     StreamAcknowledger acknowledger = new StreamAcknowledger(client);

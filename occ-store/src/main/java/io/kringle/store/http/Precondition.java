@@ -4,6 +4,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.WriteCondition;
 import io.kringle.http.route.EntityTags;
+import io.kringle.http.route.Parameters;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.List;
 import java.util.Optional;
@@ -35,12 +36,13 @@ record Precondition(WriteCondition existence, List<Long> versions) {
   }
 
   private static long version(EntityTags.Tag tag) {
-    if (tag.isWeak() || !tag.text().matches("[0-9]{1,18}")) {
+    Optional<Long> version = Parameters.parseNumber(tag.text());
+    if (tag.isWeak() || version.isEmpty()) {
       throw badRequest(
           "If-Match must be * or a list of quoted versions, such as \"5\", was \""
               + tag.text()
               + '"');
     }
-    return Long.parseLong(tag.text());
+    return version.get();
   }
 }

@@ -68,7 +68,8 @@ record SubscriptionQuery(
         request
             .header("Last-Event-ID")
             .filter(id -> !isAcknowledged)
-            .<Start>map(id -> new Start.Resume(Parameters.number("Last-Event-ID", id, 0)))
+            .map(id -> Parameters.number("Last-Event-ID", id, 0))
+            .<Start>map(last -> validated(() -> new Start.Resume(last)))
             .orElseGet(() -> from(query));
     boolean acceptsAnycasts =
         query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
@@ -111,7 +112,7 @@ record SubscriptionQuery(
     return switch (text) {
       case "now" -> new Start.Now();
       case "oldest" -> new Start.Oldest();
-      default -> new Start.After(Parameters.number("from", text, 1) - 1);
+      default -> validated(() -> new Start.After(Parameters.number("from", text, 1) - 1));
     };
   }
 }

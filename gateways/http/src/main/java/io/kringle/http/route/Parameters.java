@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The query parameters of a request. A malformed value is rejected with 400, and so is an unknown
  * name: with a misspelt {@code ttl}, a record would never expire.
  */
 public final class Parameters {
+  private static final Pattern DIGITS = Pattern.compile("[0-9]{1,19}");
+
   private final Map<String, String> values = new LinkedHashMap<>();
 
   private Parameters() {}
@@ -85,17 +88,25 @@ public final class Parameters {
     }
   }
 
-  /** Returns a non-negative number of up to 18 digits. */
+  /** Returns a non-negative {@code long}. */
   public Optional<Long> number(String name) {
     return text(name).map(text -> number(name, text, 0));
   }
 
-  /** Parses a number of up to 18 digits; {@code name} identifies its source in the error. */
+  /** Parses a non-negative {@code long}; {@code name} identifies its source in the error. */
   public static long number(String name, String text, long min) {
-    if (text.matches("[0-9]{1,18}") && Long.parseLong(text) >= min) {
-      return Long.parseLong(text);
-    }
-    throw badRequest(name + " must be an integer of at least " + min + ", was '" + text + "'");
+    String rule = " must be an integer of at least " + min + " that fits 64 bits";
+    return parseNumber(text)
+        .filter(number -> number >= min)
+        .orElseThrow(() -> badRequest(name + rule + ", was '" + text + "'"));
+  }
+
+  /** Parses the digits of a non-negative {@code long}; empty for any other text. */
+  public static Optional<Long> parseNumber(String text) {
+    // Nineteen digits fit an unsigned long, whose upper half reads as negative.
+    return DIGITS.matcher(text).matches()
+        ? Optional.of(Long.parseUnsignedLong(text)).filter(number -> number >= 0)
+        : Optional.empty();
   }
 
   /** Returns a non-negative decimal number. */

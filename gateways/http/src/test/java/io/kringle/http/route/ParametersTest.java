@@ -40,6 +40,7 @@ final class ParametersTest {
     "duration, p=1m, PT1M",
     "instant, p=2026-12-24T18:00:00+01:00, 2026-12-24T17:00:00Z",
     "number, p=0, 0",
+    "number, p=9223372036854775807, 9223372036854775807",
     "decimal, p=1.5, 1.5",
     "count, p=4294967297, 2147483647",
     "limit, p=1, 1",
@@ -62,6 +63,8 @@ final class ParametersTest {
     "instant, p=2026-12-24, ISO-8601",
     "number, p=-1, at least 0",
     "number, p=9999999999999999999, an integer",
+    "number, p=9223372036854775808, an integer",
+    "number, p=%2B1, an integer",
     "decimal, p=NaN, a number",
     "limit, p=0, between 1 and 10",
     "limit, p=11, between 1 and 10"

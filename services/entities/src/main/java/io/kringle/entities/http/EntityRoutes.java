@@ -138,19 +138,10 @@ public final class EntityRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> dropMessage(Request request, String type, String key) {
-    long id = messageId(request.query().text("id").orElseThrow(() -> badRequest("id is missing")));
+    long id = request.query().number("id").orElseThrow(() -> badRequest("id is missing"));
     return Responses.noContentOr404(
         conflicting(request.node().entities().dropMessage(type, key, id)),
         "the entity has no such message");
-  }
-
-  /** An id may have 19 digits, one more than other numbers in a query. */
-  private static long messageId(String text) {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException malformed) {
-      throw badRequest("id must be the id of a message, as the entity's backlog lists it");
-    }
   }
 
   private static CompletionStage<Response> purgeType(Request request, String type) {
