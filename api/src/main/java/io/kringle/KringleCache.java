@@ -62,8 +62,9 @@ public interface KringleCache<T> {
    * callers may load it again. If a loader fails or its node dies, the next caller runs its own.
    *
    * @return the value. Fails with {@code REFUSED} if this call's loader throws or returns null, and
-   *     then has the exception as its cause; {@code INVALID} if the load needs its own key, or the
-   *     value cannot be serialized; {@code TIMEOUT} after {@link CacheOptions#loadTimeout}; {@code
+   *     then has the exception as its cause; with a {@link ServiceException} itself if the loader
+   *     throws one; {@code INVALID} if the load needs its own key, or the value cannot be
+   *     serialized; {@code TIMEOUT} after {@link CacheOptions#loadTimeout}; {@code
    *     RETRIES_EXHAUSTED} if {@link #MAX_LOADS} loads were all invalidated
    */
   KringleFuture<T> get(String key, Loader<? extends T> loader);

@@ -3,6 +3,7 @@ package io.kringle.caches.runtime;
 import io.kringle.KringleCache;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage.Outcome;
 import io.kringle.caches.messages.CacheMessage.Value;
@@ -189,7 +190,10 @@ final class LoadingCall<T> {
     Throwable cause = ApiFailures.cause(thrown);
     String reason = "the loader of " + key + " failed: " + ApiFailures.reason(cause);
     cache.counters.loadFailures.increment();
-    failure = new KringleException(KringleException.Kind.REFUSED, reason, cause);
+    failure =
+        cause instanceof ServiceException expected
+            ? expected
+            : new KringleException(KringleException.Kind.REFUSED, reason, cause);
     return Result.failed(Failure.Kind.REFUSED, "the loader of " + key + " failed");
   }
 

@@ -8,6 +8,7 @@ import io.kringle.KringleCaches;
 import io.kringle.KringleCodec;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
 import io.kringle.ring.Id;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -139,6 +140,25 @@ final class LoaderTest extends CacheRing {
     assertThat(callers.subList(1, 9))
         .allSatisfy(caller -> assertThat(caller).isCompletedWithValue("5"));
     assertFails(Kind.REFUSED, cache(0).get("pear", key -> null)).withMessageContaining("null");
+  }
+
+  @Test
+  void aServiceExceptionOfALoaderReachesItsCaller() {
+    ServiceException error = new ServiceException("unknown-product");
+    KringleCache.Loader<String> loader =
+        key -> {
+          throw error;
+        };
+
+    for (KringleFuture<String> call :
+        List.of(
+            cache(0).get("apple", loader),
+            cache(0).getAsync("pear", key -> CompletableFuture.<String>failedFuture(error)))) {
+      assertFails(Kind.SERVICE_ERROR, call)
+          .isInstanceOfSatisfying(
+              ServiceException.class, thrown -> assertThat(thrown.code()).isEqualTo(error.code()));
+    }
+    assertThat(get(cache(1).get("apple", key -> "5"))).isEqualTo("5");
   }
 
   @Test
