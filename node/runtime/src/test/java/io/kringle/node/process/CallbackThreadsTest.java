@@ -7,6 +7,8 @@ import io.kringle.node.InlineHandlers;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Demand;
 import io.kringle.testkit.Await;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -37,5 +39,29 @@ final class CallbackThreadsTest {
 
     release.complete(null);
     assertThat(Await.join(last)).isEqualTo(1);
+  }
+
+  @Test
+  void aDemandDoesNotKeepAResultWhoseCallbacksHaveRun() {
+    Demand ofDerivedStage = new Demand();
+    WeakReference<Object> result = deliverResult(ofDerivedStage);
+
+    try {
+      Await.await()
+          .until(
+              () -> {
+                System.gc();
+                return result.refersTo(null);
+              });
+    } finally {
+      Reference.reachabilityFence(ofDerivedStage);
+    }
+  }
+
+  private WeakReference<Object> deliverResult(Demand demand) {
+    Object result = new Object();
+    CompletableFuture<Object> relay = new CompletableFuture<>();
+    callbacks.complete(() -> relay.complete(result), demand);
+    return new WeakReference<>(Await.join(relay));
   }
 }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each call completes exactly once: with the node's result, or with a failure if the node fails
  * or is closed first. That failure is {@code CLOSED} only if the call has not entered the node, and
- * otherwise {@code OUTCOME_UNKNOWN}. Calls beyond the limit fail immediately.
+ * otherwise {@code OUTCOME_UNKNOWN}. Calls beyond the limit fail immediately. A result that waits
+ * for a callback thread counts as a call.
  */
 public final class CallQueue extends FutureFactory {
   private static final int BATCH = 256;
@@ -38,6 +39,7 @@ public final class CallQueue extends FutureFactory {
 
   private final int limit;
   private final Executor loop;
+  private final CountingCompleter completions;
   private final Waiter waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
@@ -83,7 +85,18 @@ public final class CallQueue extends FutureFactory {
       Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
+    this(limit, loop, new CountingCompleter(callbacks), waiter, nanos, times);
+  }
+
+  private CallQueue(
+      int limit,
+      Executor loop,
+      CountingCompleter callbacks,
+      Waiter waiter,
+      LongSupplier nanos,
+      OperationTimers times) {
     super(callbacks);
+    this.completions = callbacks;
     this.limit = limit;
     this.loop = loop;
     this.waiter = new SetupGuard(waiter);
@@ -240,10 +253,14 @@ public final class CallQueue extends FutureFactory {
       Demand demand) {
     Call<T> call = new Call<>(request, exception, demand);
     call.isKept = max == Integer.MAX_VALUE;
-    if (waiting.incrementAndGet() > max) {
+    // Slow callbacks must not take the room of leases, probes and clean-ups.
+    int undelivered = max == limit ? completions.waiting() : 0;
+    if (waiting.incrementAndGet() > max - undelivered) {
       call.fail(
           KringleException.Kind.OVERLOADED,
-          max + " calls are already in flight (kringle.max-calls)");
+          max
+              + " calls are already in flight (kringle.max-calls)"
+              + (undelivered == 0 ? "" : "; " + undelivered + " wait for a callback thread"));
       return forApi(call.future);
     }
     if (Thread.currentThread() == deferring) {

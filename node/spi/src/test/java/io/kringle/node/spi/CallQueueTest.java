@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +98,34 @@ final class CallQueueTest {
     assertThat(entered).hasSameSizeAs(admitted);
     assertThat(valueOf(probe)).isEqualTo("probed");
     assertThat(valueOf(cleanup)).isEqualTo("clean");
+  }
+
+  @Test
+  void aCallKeepsItsPlaceUntilItsCallbacksBegin() {
+    Queue<Runnable> completions = new ArrayDeque<>();
+    CallQueue slow =
+        new CallQueue(
+            1,
+            Runnable::run,
+            (completion, demand) -> completions.add(completion),
+            () -> {},
+            () -> 0,
+            calls.timers());
+    slow.connect(steps::add);
+    KringleFuture<String> chained =
+        slow.read(stack -> "first").thenCompose(first -> slow.read(stack -> "second"));
+    runSteps();
+
+    assertFailed(slow.read(stack -> "refused"), Kind.OVERLOADED);
+    KringleFuture<String> probe = slow.probe(stack -> "probed");
+    while (!steps.isEmpty() || !completions.isEmpty()) {
+      runSteps();
+      Optional.ofNullable(completions.poll()).ifPresent(Runnable::run);
+    }
+
+    assertThat(valueOf(probe)).isEqualTo("probed");
+    assertThat(valueOf(chained)).isEqualTo("second");
+    assertThat(slow.waiting()).isZero();
   }
 
   @Test
