@@ -124,7 +124,13 @@ final class PathSearch {
       tryDirectly(ok.value());
     } else if (result instanceof Result.Failed<NodeSearch.Location> error) {
       Failure failure = error.failure();
-      if (failure.kind() == Failure.Kind.NOT_FOUND && ++misses >= MAX_MISSES && hints.isEmpty()) {
+      if (context.path(peer.id()).isPresent()) {
+        // The peer is called over its plain connection, and perhaps no other member knows it.
+        misses = 0;
+        retry("it did not answer a call over its connection");
+      } else if (failure.kind() == Failure.Kind.NOT_FOUND
+          && ++misses >= MAX_MISSES
+          && hints.isEmpty()) {
         failed.accept(failure);
       } else {
         retry(failure.message());

@@ -176,6 +176,22 @@ class TraversalTest {
   }
 
   @Test
+  void aSecureMessageWaitsForAConnectedClientThatIsSlowToCallBack() throws IOException {
+    startRelay();
+    TraversingNode client = client();
+    // Longer than the lookups take, which no other member can answer.
+    relay.callDelay = Duration.ofSeconds(2);
+
+    relay.node.send(client.self(), new Secret(TEXT));
+
+    eventually(
+        () ->
+            client.has(new Secret(TEXT))
+                || relay.node.on(any -> relay.nat.stats().failedConnects()) > 0);
+    assertThat(client.has(new Secret(TEXT))).isTrue();
+  }
+
+  @Test
   void aSecureMessageNeverReachesOrLeavesANodeWithoutProof() {
     TraversingNode proved = new TraversingNode(loops.next(), Endpoint::ofClient, List.of());
     TestNode unproved = TestNode.start(loops.next(), "unproved");

@@ -43,6 +43,9 @@ final class TraversingNode implements World, RingView {
   private final List<Runnable> punches = new ArrayList<>();
   private boolean punching;
 
+  /** How long a request to dial this node is under way. */
+  volatile Duration callDelay = Duration.ZERO;
+
   TraversingNode(EventLoop loop, Function<Id, Endpoint> advertised, List<Peer> members) {
     this(loop, advertised, members, PATIENCE);
   }
@@ -89,6 +92,8 @@ final class TraversingNode implements World, RingView {
   public boolean send(Peer to, Message message) {
     if (message instanceof NatMessage.PunchOffer && !punching) {
       punches.add(() -> send(to, message));
+    } else if (message instanceof NatMessage.Incoming && !callDelay.isZero()) {
+      after(callDelay, () -> node.within(transport -> transport.send(to, message)));
     } else if (message instanceof NatMessage.Reserve reserve) {
       Message hidden = new NatMessage.Reserve(reserve.request(), reserve.millis(), List.of());
       node.within(transport -> transport.send(to, hidden));
