@@ -3,7 +3,7 @@ package io.kringle.checks;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static io.kringle.checks.MainClasses.KRINGLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -11,42 +11,29 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.Architectures;
 import io.kringle.checks.knot.family.Child;
 import io.kringle.checks.knot.family.Parent;
 import io.kringle.common.HeapShares;
 import io.kringle.node.fixture.NodeThatKnowsInternals;
 import io.kringle.node.fixture.NodeThatKnowsLogback;
 import io.kringle.node.fixture.OwnHeapBudget;
-import io.kringle.pubsub.fixture.TopicThatKnowsTheStore;
 import io.kringle.replication.internal.consensus.fixture.ConsensusThatKnowsADuty;
 import io.kringle.ring.World;
 import io.kringle.ring.fixture.RingThatKnowsItsUsers;
-import io.kringle.store.fixture.StoredThing;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The layers, by package: each knows those below it that it is built on, and no other. */
+/** Libraries, internals and shared resources stay where they belong, and cycles stay small. */
 final class ArchitectureTest {
-  private static final JavaClasses KRINGLE =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.kringle");
-
   private static final List<String> FEATURES =
       List.of(
           "store",
@@ -60,158 +47,8 @@ final class ArchitectureTest {
           "peers",
           "blobs");
 
-  /**
-   * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
-   * know.
-   */
-  private static final Map<String, List<String>> LAYERS = layers();
-
   /** More classes of one package than this, each of which needs each other, are a knot. */
   private static final int MAX_IN_A_CYCLE = 5;
-
-  private static final ArchRule DOWNWARDS = downwards();
-
-  private static Map<String, List<String>> layers() {
-    Map<String, List<String>> layers = new LinkedHashMap<>();
-    layers.put("api", List.of());
-    layers.put("common", List.of());
-    layers.put("auth", List.of("api", "common"));
-    layers.put("http", List.of("api", "common", "auth"));
-    layers.put("console", List.of("api", "common", "auth", "http"));
-    layers.put("webrtc", List.of("api", "common", "auth", "http"));
-    layers.put("ring", List.of("common"));
-    layers.put("codec", List.of("common", "ring"));
-    layers.put("transport", List.of("common", "ring", "codec"));
-    layers.put("grpc", List.of("api", "auth", "http", "common", "ring"));
-    layers.put("testkit", List.of("common", "ring"));
-    layers.put("routing", List.of("common", "ring"));
-    layers.put("replication", List.of("api", "common", "ring", "routing"));
-    layers.put("node.spi", List.of("api", "transport", "common", "ring", "routing", "replication"));
-    layers.put(
-        "store",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-    layers.put(
-        "pubsub",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-    layers.put("storage", List.of("api", "common", "ring", "routing", "replication"));
-    layers.put(
-        "calls",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-    layers.put(
-        "tasks",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-
-    layers.put(
-        "sagas",
-        List.of("api", "auth", "http", "common", "ring", "replication", "node.spi", "tasks"));
-    layers.put(
-        "leases",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-    layers.put(
-        "blobs",
-        List.of(
-            "api",
-            "transport",
-            "auth",
-            "http",
-            "common",
-            "ring",
-            "routing",
-            "replication",
-            "node.spi"));
-    layers.put(
-        "caches", List.of("api", "auth", "http", "common", "ring", "replication", "node.spi"));
-    layers.put(
-        "entities",
-        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
-    layers.put("peers", List.of("api", "transport", "auth", "http", "common", "ring", "node.spi"));
-    layers.put(
-        "node",
-        List.of(
-            "api",
-            "auth",
-            "codec",
-            "transport",
-            "common",
-            "ring",
-            "routing",
-            "replication",
-            "storage",
-            "node.spi"));
-    layers.put(
-        "testing",
-        List.of(
-            "api",
-            "codec",
-            "transport",
-            "common",
-            "ring",
-            "testkit",
-            "replication",
-            "storage",
-            "node.spi",
-            "node"));
-    layers.put(
-        "sim",
-        allBut(
-            layers,
-            "auth",
-            "http",
-            "console",
-            "store",
-            "pubsub",
-            "calls",
-            "tasks",
-            "leases",
-            "sagas",
-            "caches",
-            "entities",
-            "peers",
-            "blobs",
-            "grpc",
-            "webrtc"));
-    layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
-    layers.put(
-        "cli", allBut(layers, "codec", "routing", "replication", "storage", "testing", "grpc"));
-    layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
-    layers.put("actors", List.of("api"));
-    layers.put("bucket4j", List.of("api"));
-    layers.put("samples", List.of("api", "actors", "bucket4j", "entities"));
-    return layers;
-  }
-
-  private static List<String> allBut(Map<String, List<String>> layers, String... unknown) {
-    List<String> known = new ArrayList<>(layers.keySet());
-    known.removeAll(List.of(unknown));
-    return known;
-  }
-
-  private static ArchRule downwards() {
-    Architectures.LayeredArchitecture rule =
-        layeredArchitecture().consideringOnlyDependenciesInLayers().withOptionalLayers(true);
-    for (String layer : LAYERS.keySet()) {
-      rule = rule.layer(layer).definedBy(packages(layer));
-    }
-    for (Map.Entry<String, List<String>> layer : LAYERS.entrySet()) {
-      String[] known = layer.getValue().toArray(String[]::new);
-      rule =
-          known.length == 0
-              ? rule.whereLayer(layer.getKey()).mayNotAccessAnyLayer()
-              : rule.whereLayer(layer.getKey()).mayOnlyAccessLayers(known);
-    }
-    return rule;
-  }
-
-  private static String[] packages(String layer) {
-    if (layer.equals("node")) {
-      return Stream.of("", ".config", ".files", ".process", ".tokens", ".fixture")
-          .map(part -> "io.kringle.node" + part)
-          .toArray(String[]::new);
-    }
-    return layer.equals("api")
-        ? new String[] {"io.kringle", "io.kringle.spi"}
-        : new String[] {"io.kringle." + layer + ".."};
-  }
 
   /** Sockets, engines and actors stay in the packages that are made for them. */
   private static final ArchRule PROTOCOLS_ARE_PORTABLE =
@@ -276,11 +113,6 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .haveNameMatching("io\\.kringle\\.replication\\.ItemCollections.*")
         .check(KRINGLE);
-  }
-
-  @Test
-  void layersDependDownwardsOnly() {
-    DOWNWARDS.check(KRINGLE);
   }
 
   /** The gateway is an optional dependency of a feature, and routes use only the Java API. */
@@ -453,31 +285,6 @@ final class ArchitectureTest {
 
     assertThat(Cycles.ofClasses(family))
         .containsExactly(Set.of(Parent.class.getName(), Child.class.getName()));
-  }
-
-  @Test
-  void everyDeclaredLayerIsAnalyzed() {
-    for (String layer : LAYERS.keySet()) {
-      assertThat(KRINGLE.containPackage(packages(layer)[0].replace("..", ""))).as(layer).isTrue();
-    }
-  }
-
-  @Test
-  void detectsDependencyBetweenSiblingLayers() {
-    JavaClasses broken =
-        new ClassFileImporter().importClasses(TopicThatKnowsTheStore.class, StoredThing.class);
-
-    assertThat(DOWNWARDS.evaluate(broken).getFailureReport().toString())
-        .contains(TopicThatKnowsTheStore.class.getSimpleName());
-  }
-
-  @Test
-  void detectsDependencyOnHigherLayer() {
-    JavaClasses broken =
-        new ClassFileImporter().importClasses(RingThatKnowsItsUsers.class, StoredThing.class);
-
-    assertThat(DOWNWARDS.evaluate(broken).getFailureReport().toString())
-        .contains(RingThatKnowsItsUsers.class.getSimpleName());
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * No package imports one that is built on it, not even for a link in a comment. Such an import is
- * not in the classes, so {@link ArchitectureTest} does not see it.
+ * not in the classes, so {@link LayersTest} does not see it.
  */
 final class ImportsTest {
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
