@@ -29,7 +29,7 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
     }
   }
 
-  /** Has no {@code equals}, and two getters for one list. */
+  /** A class without {@code equals}, and with two getters for one list. */
   static final class Shelf {
     private final ReentrantLock lock = new ReentrantLock();
     private List<String> items = new ArrayList<>();

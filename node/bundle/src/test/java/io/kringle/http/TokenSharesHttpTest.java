@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a caller stores over HTTP is charged to its token, even if that has no prefixes. */
+/** Data stored over HTTP is charged to the caller's token, even if the token has no prefixes. */
 final class TokenSharesHttpTest {
   @TempDir static Path directory;
   private static Kringle node;

@@ -78,7 +78,10 @@ final class CatchUpScan {
     return change.value().map(value -> value.size()).orElse(0);
   }
 
-  /** Has no lag, which was true only of the time at which the watcher's request arrived. */
+  /**
+   * Requests the next chunk. The lag is omitted, because it applied only when the watcher's request
+   * arrived.
+   */
   private WatchRequest after(WatchReply chunk) {
     return new WatchRequest(
         chunk.end(),

@@ -43,7 +43,7 @@ final class Maintenance {
   private final HostContext host;
   private final EntityRecords records;
 
-  /** Has an entity once for each removal in progress. */
+  /** The entities with removals in progress, with one element for each removal. */
   private final List<EntityId> changing = new ArrayList<>();
 
   private final FairShare listings = new FairShare(MAX_REQUESTS, Integer.MAX_VALUE);
