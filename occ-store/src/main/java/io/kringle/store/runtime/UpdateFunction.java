@@ -64,11 +64,12 @@ record UpdateFunction(
     } catch (InvalidValueException invalid) {
       details.setCause(invalid);
       return Result.failed(Failure.Kind.INVALID, "failed: " + invalid.getMessage());
-    } catch (ServiceException expected) {
-      details.setException(() -> expected);
-      return Result.failed(Failure.Kind.REFUSED, "threw " + expected);
     } catch (Throwable thrown) {
-      details.setCause(thrown);
+      if (ApiFailures.cause(thrown) instanceof ServiceException expected) {
+        details.setException(() -> expected);
+      } else {
+        details.setCause(thrown);
+      }
       return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
     } finally {
       IS_RUNNING.remove();
