@@ -103,7 +103,7 @@ final class TransactionFunction<T> {
   KringleException exception(Failure failure) {
     Throwable cause =
         thrown.filter(each -> each.getKey().equals(failure)).map(Map.Entry::getValue).orElse(null);
-    if (cause instanceof ServiceException expected) {
+    if (cause != null && ApiFailures.cause(cause) instanceof ServiceException expected) {
       return expected;
     }
     return cause == null

@@ -108,7 +108,7 @@ public final class DefaultMapper {
     }
   }
 
-  /** Has a name of its own, because a mapper ignores a module that it has already registered. */
+  /** Needs its own name, because a mapper ignores a module that it has already registered. */
   private static final class IsoTimes extends SimpleModule {
     private static final long serialVersionUID = 1;
 

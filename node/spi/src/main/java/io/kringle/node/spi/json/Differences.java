@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * JSON omits exactly the fields that get lost.
  */
 public final class Differences {
-  /** What JSON writes as {@code null}. */
+  /** The values that JSON writes as {@code null}. */
   private static final List<Object> NULLS =
       List.of(
           Optional.empty(),
