@@ -13,6 +13,35 @@ public sealed interface StorageSpace {
   /** Returns the limit as a predicate, such as "less than 128 MiB free (store.reserve)". */
   String describeLimit();
 
+  /**
+   * Returns the bytes that can be written before caches shrink, which is the first thing to give
+   * way; negative beyond that.
+   *
+   * @param storedBytes the size of all data in the storage
+   */
+  default long spareBytes(long storedBytes) {
+    return bytesBefore(storedBytes, 0.75, 2);
+  }
+
+  /**
+   * Returns the bytes that are left before a threshold: a share of the limit in memory, or on a
+   * disk a multiple of the reserve plus the {@link #compactionBytes}.
+   */
+  default long bytesBefore(long storedBytes, double shareOfLimit, double reserves) {
+    if (this instanceof Memory memory) {
+      return (long) ((double) memory.limitBytes() * shareOfLimit) - memory.usedBytes();
+    }
+    Disk disk = (Disk) this;
+    return disk.freeBytes()
+        - compactionBytes(storedBytes)
+        - (long) ((double) disk.reserveBytes() * reserves);
+  }
+
+  /** Returns the disk space for a copy of a compaction's input, which is at most 1 GiB. */
+  static long compactionBytes(long storedBytes) {
+    return Math.min(storedBytes, 1L << 30);
+  }
+
   /** Formats a size in whole MiB, rounded down, or in KiB below 1 MiB. */
   static String format(long bytes) {
     return bytes > 0 && bytes < 1 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";

@@ -17,6 +17,9 @@ import java.util.function.Supplier;
  * <p>Holds one entry for each resource of a request in progress. Thread-safe.
  */
 public final class GatewayCallers {
+  /** The resource of all broadcasts. */
+  public static final String BROADCASTS = "broadcast";
+
   /** Invariant: no list is empty. Guarded by this. */
   private final Map<String, List<String>> tokens = new HashMap<>();
 

@@ -86,6 +86,7 @@ final class TokenSharesHttpTest {
           kv/k | POST | /v1/kv:batch | {"operations": [{"put": "k", "value": "x"}]}
           kv/t | POST | /v1/transactions | {"then": [{"put": "t", "value": "x"}]}
           topics/news | POST | /v1/topics/news | x
+          broadcast | POST | /v1/broadcast | x
           """)
   void aWriteIsChargedToItsTokenWhileItRuns(
       String resource, String method, String path, String body) {
@@ -105,6 +106,11 @@ final class TokenSharesHttpTest {
             });
 
     Await.await().until(callers::isIdle);
+  }
+
+  @Test
+  void anUploadWithinItsTokensShareIsStored() {
+    assertThat(send(greedy, "POST", "/v1/blobs", "x".repeat(3 << 20)).statusCode()).isEqualTo(201);
   }
 
   @Test

@@ -162,7 +162,16 @@ public final class NodeStack implements ProtocolStack {
     Ledgers ledgers = replication.ledgers();
     LayerContext context =
         new LayerContext(
-            world, codec, ring, routing(), records, ledgers, services, config.features(), nat);
+            world,
+            codec,
+            ring,
+            routing(),
+            records,
+            ledgers,
+            services,
+            config.features(),
+            nat,
+            () -> callers);
     layers = new Layers(Features.all().stream().map(feature -> feature.layer(context)).toList());
     if (ring instanceof Ring member) {
       member.nextHopFinder(router::towards);

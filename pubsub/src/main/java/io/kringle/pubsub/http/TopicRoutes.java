@@ -31,6 +31,7 @@ import io.kringle.Retention;
 import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Utf8;
@@ -312,10 +313,13 @@ public final class TopicRoutes implements RouteProvider {
     KringleBroadcasts broadcasts = request.node().broadcasts();
     return request.read(
         payload ->
-            hops.isPresent()
-                ? broadcasts
-                    .flood(payload, hops.get())
-                    .thenApply(count -> json(202, new TopicJson.Flooded(count)))
-                : ok(broadcasts.broadcast(payload, request.settings().timeout())));
+            request.charging(
+                GatewayCallers.BROADCASTS,
+                () ->
+                    hops.isPresent()
+                        ? broadcasts
+                            .flood(payload, hops.get())
+                            .thenApply(count -> json(202, new TopicJson.Flooded(count)))
+                        : ok(broadcasts.broadcast(payload, request.settings().timeout()))));
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.pubsub.messages;
 import io.kringle.KringleBroadcasts;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -17,13 +18,26 @@ public sealed interface RingWideMessage extends Message {
    * Equal bounds mean the whole ring.
    *
    * @param hops the number of hops so far
+   * @param token the label of the token that is charged; a member replaces that of a client
    */
   record BroadcastRequest(
-      MessageId id, Peer origin, Id from, Id to, int hops, long timeoutMillis, Bytes payload)
+      MessageId id,
+      Peer origin,
+      Id from,
+      Id to,
+      int hops,
+      long timeoutMillis,
+      Bytes payload,
+      String token)
       implements RingWideMessage {
     public BroadcastRequest {
       Ranges.count("hops", hops);
+      Grant.checkLabel(token);
       Ranges.within("timeoutMillis", timeoutMillis, 0, KringleBroadcasts.MAX_TIMEOUT.toMillis());
+    }
+
+    public BroadcastRequest chargedTo(String payer) {
+      return new BroadcastRequest(id, origin, from, to, hops, timeoutMillis, payload, payer);
     }
   }
 
@@ -42,9 +56,11 @@ public sealed interface RingWideMessage extends Message {
   }
 
   /** A flooded message, which each node forwards to all its neighbours. */
-  record Flood(MessageId id, Peer origin, int hopsLeft, Bytes payload) implements RingWideMessage {
+  record Flood(MessageId id, Peer origin, int hopsLeft, Bytes payload, String token)
+      implements RingWideMessage {
     public Flood {
       Ranges.count("hopsLeft", hopsLeft);
+      Grant.checkLabel(token);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
@@ -16,6 +17,7 @@ import io.kringle.pubsub.messages.RingWideMessage.BroadcastResponse;
 import io.kringle.pubsub.messages.RingWideMessage.Flood;
 import io.kringle.pubsub.protocol.broadcast.BroadcastRelay;
 import io.kringle.pubsub.protocol.support.SeenMessages;
+import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +47,8 @@ import org.slf4j.LoggerFactory;
  * delivered. An even later copy is detected until 65 536 more messages have arrived.
  *
  * <p>Payloads that await responses take a share of the heap. A broadcast beyond that is rejected,
- * which makes its sender's count a lower bound.
+ * which makes its sender's count a lower bound. A token gets a {@link FairShare} of that memory,
+ * and of the remembered ids.
  *
  * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
@@ -61,10 +65,12 @@ public final class Broadcasts {
   private final World world;
   private final RingView ring;
   private final Routing routing;
-  private final SeenMessages<Boolean> known;
+  private final SeenMessages<String> known;
+  private final Supplier<String> caller;
+  private final FairShare ids = FairShare.ofStored(MAX_SEEN_IDS, Long.MAX_VALUE);
+  private final FairShare waiting;
   private Optional<Consumer<Received>> listener = Optional.empty();
   private long numbers;
-  private long bytesWaiting;
   private long received;
   private long forwarded;
   private long repeated;
@@ -72,21 +78,25 @@ public final class Broadcasts {
   /** The messages that were not delivered because the table of seen ids was full. */
   private long dropped;
 
-  /** Creates the protocol and registers it with the router. */
-  public Broadcasts(World world, RingView ring, Routing routing) {
+  /**
+   * Creates the protocol and registers it with the router.
+   *
+   * @param caller returns the token for which this node's gateway is broadcasting
+   */
+  public Broadcasts(World world, RingView ring, Routing routing, Supplier<String> caller) {
+    this.caller = caller;
+    this.waiting =
+        FairShare.ofStored(Long.MAX_VALUE, HeapShares.BROADCASTS.of(world.maxHeapBytes()));
     this.world = world;
     this.ring = ring;
     this.routing = routing;
-    this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), gone -> {});
+    this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), token -> ids.add(token, -1, 0));
     this.numbers = world.random().nextLong() >>> 2;
     routing.onDeliver(
-        BroadcastRequest.class, (delivery, spread, responder) -> onRequest(spread, responder));
+        BroadcastRequest.class,
+        (delivery, spread, responder) -> onRequest(delivery.origin(), spread, responder));
     routing.onDeliver(
-        Flood.class,
-        (delivery, flood, responder) -> {
-          forward(flood, delivery.origin());
-          responder.reply(new BroadcastResponse(1, false, 0));
-        });
+        Flood.class, (delivery, flood, responder) -> onFlood(delivery.origin(), flood, responder));
   }
 
   /** Sets the single listener for the messages that this node receives. */
@@ -130,10 +140,16 @@ public final class Broadcasts {
 
   private BroadcastRequest toAll(Bytes payload, long millis) {
     Peer self = ring.self();
-    return new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, millis, payload);
+    return new BroadcastRequest(
+        nextId(), self, self.id(), self.id(), 0, millis, payload, caller.get());
   }
 
+  /** A member that denies or rejects a client's broadcast has delivered it to nobody. */
   private static <T> Result<T> unlessDenied(Result<Message> response, T value) {
+    if (response instanceof Result.Failed<Message> failed
+        && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+      return Result.failed(failed.failure());
+    }
     return response.denial().<Result<T>>map(Result::failed).orElse(Result.ok(value));
   }
 
@@ -165,7 +181,7 @@ public final class Broadcasts {
   private void startFlood(Bytes payload, int hops, Consumer<Result<Integer>> done) {
     Peer self = ring.self();
     if (self.isClient()) {
-      Flood flood = new Flood(nextId(), self, hops - 1, payload);
+      Flood flood = new Flood(nextId(), self, hops - 1, payload, caller.get());
       // A request, unlike a one-way message, tells the caller of a denial.
       routing.ask(
           self.id(),
@@ -173,7 +189,7 @@ public final class Broadcasts {
           AskOptions.DEFAULT,
           result -> done.accept(unlessDenied(result, result.isOk() ? 1 : 0)));
     } else {
-      Flood flood = new Flood(nextId(), self, hops, payload);
+      Flood flood = new Flood(nextId(), self, hops, payload, caller.get());
       later(() -> done.accept(Result.ok(forward(flood, self))));
     }
   }
@@ -185,9 +201,8 @@ public final class Broadcasts {
       String violation = "the message has " + payload.size() + " bytes; the maximum is " + max;
       fail(done, Failure.Kind.TOO_LARGE, violation);
       return false;
-    } else if (isFull(payload)) {
-      String reason = bytesWaiting + " bytes of broadcasts are in flight; retry later";
-      fail(done, Failure.Kind.OVERLOADED, reason);
+    } else if (isFull(payload, caller.get())) {
+      fail(done, Failure.Kind.OVERLOADED, overload());
       return false;
     }
     return true;
@@ -197,8 +212,30 @@ public final class Broadcasts {
     later(() -> done.accept(Result.failed(kind, message)));
   }
 
-  private boolean isFull(Bytes payload) {
-    return bytesWaiting + payload.size() + OVERHEAD > maxBytes();
+  private boolean isFull(Bytes payload, String token) {
+    long size = (long) payload.size() + OVERHEAD;
+    if (waiting.bytes() + size > maxBytes() || hasHadItsIds(token)) {
+      return true;
+    }
+    // A token's only broadcast is never too large for its share.
+    long more = waiting.bytes(token) == 0 ? 0 : size;
+    waiting.add(token, 0, more);
+    boolean hasHadShare = !waiting.admits(token);
+    waiting.add(token, 0, -more);
+    return hasHadShare;
+  }
+
+  private boolean hasHadItsIds(String token) {
+    return known.hasCapacity(world.now()) && !ids.admits(token);
+  }
+
+  private String overload() {
+    return "%s has too many broadcasts in flight, or the token has had its share; retry later"
+        .formatted(ring.self());
+  }
+
+  private String tokenOf(Peer sender, String claimed) {
+    return sender.isClient() ? TopicsContext.tokenOf(world, sender) : claimed;
   }
 
   private long maxBytes() {
@@ -213,11 +250,21 @@ public final class Broadcasts {
     world.after(Duration.ZERO, callback);
   }
 
-  private void onRequest(BroadcastRequest spread, Responder responder) {
-    if (isFull(spread.payload())) {
-      responder.fail(Failure.Kind.OVERLOADED, ring.self() + " has too many broadcasts in flight");
+  private void onRequest(Peer sender, BroadcastRequest request, Responder responder) {
+    BroadcastRequest spread = request.chargedTo(tokenOf(sender, request.token()));
+    if (isFull(spread.payload(), spread.token())) {
+      responder.fail(Failure.Kind.OVERLOADED, overload());
     } else {
       spread(spread, responder::reply);
+    }
+  }
+
+  private void onFlood(Peer sender, Flood flood, Responder responder) {
+    if (hasHadItsIds(tokenOf(sender, flood.token()))) {
+      responder.fail(Failure.Kind.OVERLOADED, overload());
+    } else {
+      forward(flood, sender);
+      responder.reply(new BroadcastResponse(1, false, 0));
     }
   }
 
@@ -225,12 +272,13 @@ public final class Broadcasts {
   private void spread(BroadcastRequest spread, Consumer<BroadcastResponse> done) {
     Duration within = Duration.ofMillis(spread.timeoutMillis());
     boolean isNew =
-        deliverOnce(spread.id(), within, new Received(spread.origin(), spread.payload()));
+        deliverOnce(
+            spread.id(), spread.token(), within, new Received(spread.origin(), spread.payload()));
     int size = spread.payload().size() + OVERHEAD;
-    bytesWaiting += size;
+    waiting.add(spread.token(), 0, size);
     Consumer<BroadcastResponse> ended =
         reached -> {
-          bytesWaiting -= size;
+          waiting.add(spread.token(), 0, -size);
           done.accept(reached);
         };
     forwarded += new BroadcastRelay(world, ring, routing, spread, isNew, ended).begin(neighbours());
@@ -249,11 +297,12 @@ public final class Broadcasts {
 
   private int forward(Flood flooded, Peer from) {
     Received message = new Received(flooded.origin(), flooded.payload());
-    if (!deliverOnce(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
+    String token = tokenOf(from, flooded.token());
+    if (!deliverOnce(flooded.id(), token, Duration.ZERO, message) || flooded.hopsLeft() < 1) {
       return 0;
     }
     int hopsLeft = Math.min(KringleBroadcasts.MAX_HOPS, flooded.hopsLeft()) - 1;
-    Flood next = new Flood(flooded.id(), flooded.origin(), hopsLeft, flooded.payload());
+    Flood next = new Flood(flooded.id(), flooded.origin(), hopsLeft, flooded.payload(), token);
     int sent = 0;
     for (Peer neighbour : neighbours()) {
       boolean isBack = neighbour.id().equals(from.id());
@@ -266,16 +315,17 @@ public final class Broadcasts {
   }
 
   /** Returns whether the message is new and was delivered. */
-  private boolean deliverOnce(MessageId id, Duration within, Received message) {
+  private boolean deliverOnce(MessageId id, String token, Duration within, Received message) {
     long now = world.now();
     if (known.find(id, now).isPresent() || known.isPast(id, now)) {
       repeated++;
       return false;
-    } else if (!known.hasCapacity(now)) {
+    } else if (!known.hasCapacity(now) || !ids.admits(token)) {
       dropped++;
       return false;
     }
-    known.add(id, true, within.plus(LATE_COPY_WINDOW), now);
+    ids.add(token, 1, 0);
+    known.add(id, token, within.plus(LATE_COPY_WINDOW), now);
     received++;
     listener.ifPresent(handler -> later(() -> notifyListener(handler, message)));
     return true;
@@ -309,9 +359,9 @@ public final class Broadcasts {
   public void checkInvariants() {
     known.checkInvariants();
     Invariant.holds(
-        bytesWaiting >= 0 && bytesWaiting <= maxBytes(),
+        waiting.bytes() >= 0 && waiting.bytes() <= maxBytes(),
         "the byte count of pending broadcasts is out of bounds",
-        bytesWaiting);
+        waiting.bytes());
   }
 
   /** A received broadcast and the node that sent it. */

@@ -2,6 +2,7 @@ package io.kringle.pubsub.runtime;
 
 import io.kringle.KringleBroadcasts;
 import io.kringle.KringleTopics;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -58,7 +59,11 @@ public final class TopicsFeature implements Feature {
     return new TopicsLayer(
         topics,
         topics.createAdmin(context.services()),
-        new Broadcasts(context.world(), context.ring(), context.routing()));
+        new Broadcasts(
+            context.world(),
+            context.ring(),
+            context.routing(),
+            () -> context.gateway().get().tokenOf(GatewayCallers.BROADCASTS)));
   }
 
   @Override

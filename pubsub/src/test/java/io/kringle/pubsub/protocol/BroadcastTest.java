@@ -198,6 +198,50 @@ class BroadcastTest {
     assertThat(kind(still)).isEqualTo(Failure.Kind.INVALID);
   }
 
+  @Test
+  void aTokenLeavesRememberedIdsForOthersWhereverItsBroadcastsBegin() {
+    Cluster cluster = Cluster.fixed(1, 2);
+    Node first = cluster.nodes.get(0);
+    Node second = cluster.nodes.get(1);
+    first.token = "greedy";
+    second.token = "greedy";
+    for (int round = 0; round < 50; round++) {
+      for (int i = 0; i < 1_000; i++) {
+        first.broadcasts.flood(Bytes.EMPTY, 1, result -> {});
+      }
+      cluster.run(0.2);
+    }
+
+    Outcome<BroadcastReach> rejected = second.broadcast("more");
+    cluster.run(1);
+    second.token = "modest";
+    Outcome<BroadcastReach> other = second.broadcast("other");
+    cluster.run(1);
+
+    assertThat(kind(rejected)).isEqualTo(Failure.Kind.OVERLOADED);
+    assertThat(other.value().nodes()).isEqualTo(2);
+    assertThat(first.heard).hasSize(65_536 * 3 / 4 + 1);
+  }
+
+  @Test
+  void aTokenLeavesMemoryForTheBroadcastsOfOthers() {
+    Cluster cluster = Cluster.withHeap(1, 2, 5_000_000);
+    Node sender = cluster.nodes.get(0);
+    cluster.simulation.pause(cluster.nodes.get(1).peer.id(), Duration.ofSeconds(2));
+    sender.token = "greedy";
+    for (int i = 0; i < 20; i++) {
+      sender.broadcast("x".repeat(9_000));
+      cluster.run(0.01);
+    }
+    assertThat(sender.heard).hasSize(7);
+
+    sender.token = "modest";
+    Outcome<BroadcastReach> other = sender.broadcast("y".repeat(9_000));
+    cluster.run(10);
+
+    assertThat(other.value().nodes()).isEqualTo(2);
+  }
+
   private static Failure.Kind kind(Outcome<?> outcome) {
     Result<?> result = Objects.requireNonNull(outcome.result);
     return ((Result.Failed<?>) result).failure().kind();

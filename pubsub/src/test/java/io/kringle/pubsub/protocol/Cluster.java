@@ -10,6 +10,7 @@ import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
@@ -198,6 +199,7 @@ public final class Cluster {
     final Topics topics;
     final LeaderMemory memory;
     final Broadcasts broadcasts;
+    String token = FairShare.ANONYMOUS;
     final List<String> heard = new ArrayList<>();
     private boolean assembled;
 
@@ -219,7 +221,7 @@ public final class Cluster {
       this.memory = new LeaderMemory(sized);
       this.topics =
           new Topics(sized, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
-      this.broadcasts = new Broadcasts(checked, ring, router);
+      this.broadcasts = new Broadcasts(sized, ring, router, () -> token);
       broadcasts.listen(message -> heard.add(message.payload().toUtf8()));
       assembled = true;
     }

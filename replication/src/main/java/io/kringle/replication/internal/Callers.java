@@ -3,6 +3,7 @@ package io.kringle.replication.internal;
 import io.kringle.common.FairShare;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.routing.Delivery;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,16 @@ public final class Callers {
   private @Nullable Id sender;
 
   private String claimed = FairShare.ANONYMOUS;
+
+  /**
+   * Whether a client's request was forwarded, as those for a member that accepts no connections
+   * are, so that its token is unknown here. The client must send it again over its own connection.
+   */
+  public boolean isUnknown(Delivery delivery) {
+    return delivery.hops() > 1
+        && delivery.origin().isClient()
+        && ofClient.apply(delivery.origin().id()).isEmpty();
+  }
 
   /** Serves a request, so that queues can find its {@link #token}. */
   public void serve(Id from, Runnable action) {

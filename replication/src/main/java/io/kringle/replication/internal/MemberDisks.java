@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.DiskState;
+import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -37,6 +38,8 @@ public final class MemberDisks {
   /** The unresolved loss of this node's own disk: see {@link DiskReport.All}. */
   private Optional<DiskState> doubted = Optional.empty();
 
+  private List<SpaceCharge> charges = List.of();
+
   private record Disk(Id id, long incarnation) {
     static Disk of(Peer peer) {
       return new Disk(peer.id(), peer.incarnation());
@@ -59,6 +62,13 @@ public final class MemberDisks {
     }
     durable.putAll(known);
     doubted = stored.doubted();
+    charges = stored.charges();
+  }
+
+  /** Sets the tokens that have filled this node's own disk, which are saved with this table. */
+  public void setCharges(List<SpaceCharge> current) {
+    changed |= !current.equals(charges);
+    charges = current;
   }
 
   /**
@@ -153,7 +163,7 @@ public final class MemberDisks {
     List<DiskReport> all =
         known.entrySet().stream().map(each -> entry(each.getKey(), each.getValue())).toList();
     ArcStorage.Batch batch = storage.batch();
-    batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, doubted))));
+    batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, doubted, charges))));
     Map<Disk, Known> written = new TreeMap<>(ORDER);
     written.putAll(known);
     storage.commit(

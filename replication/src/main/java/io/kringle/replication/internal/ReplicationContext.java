@@ -162,9 +162,9 @@ public final class ReplicationContext {
     return space;
   }
 
-  public void setSpace(StorageSpace measured) {
+  public void setSpace(StorageSpace measured, long storedBytes) {
     space = measured;
-    spaceShares.measured(measured);
+    spaceShares.measured(measured, storedBytes);
     if (isSpaceLow()) {
       noteLowSpace();
     }

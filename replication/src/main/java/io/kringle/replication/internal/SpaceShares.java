@@ -3,8 +3,11 @@ package io.kringle.replication.internal;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.FairShare;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.messages.stored.SpaceCharge;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,18 +17,23 @@ import java.util.Optional;
  *
  * <p>Stored data has no owner, and the bytes of a write say little about the space that it takes:
  * it may replace a value, and a leader sees only the writes to its own arcs. So the measured space
- * is charged instead. The last part is a stack of equal slices. A slice that fills is charged to
- * the token that has lately written the most, and a slice that empties is released. A token that
- * only overwrites therefore keeps nothing, and a token's share does not grow back with time.
+ * is charged instead. The last part is a stack of slices. A slice that fills is charged to the
+ * token that has lately written the most, and a slice that empties is released. A token that only
+ * overwrites therefore keeps nothing, and a token's share does not grow back with time.
  *
- * <p>Nothing is counted while space is plentiful, and nothing is stored: after a restart, the
- * tokens share what is left.
+ * <p>Most slices lie before the point at which caches and then blobs give way, so that one token
+ * alone does not reach it. Nothing is counted while space is plentiful.
  */
 public final class SpaceShares {
-  private static final int SLICES = 256;
+  private static final int SLICES = SpaceCharge.SLICES;
 
-  /** The size of the shared part of a disk, as a multiple of the reserve. */
-  private static final int RESERVES = 4;
+  /** The slices before caches shrink. The first token leaves a fifth of them. */
+  private static final int UPPER_SLICES = 240;
+
+  /**
+   * Their size on a disk, as a multiple of the reserve. In memory, it is a quarter of the limit.
+   */
+  private static final int RESERVES = 5;
 
   /**
    * A token is charged for at most this multiple of its bytes, which allows for logs and for its
@@ -85,38 +93,67 @@ public final class SpaceShares {
                 .formatted(token));
   }
 
-  /** Charges or releases the slices that have filled or emptied since the last measurement. */
-  void measured(StorageSpace space) {
-    double sharedBytes;
-    double freeBytes;
-    if (space instanceof StorageSpace.Memory memory) {
-      sharedBytes = memory.limitBytes() / 2.0;
-      freeBytes = (double) memory.limitBytes() - memory.usedBytes();
-    } else {
-      StorageSpace.Disk disk = (StorageSpace.Disk) space;
-      sharedBytes = (double) RESERVES * disk.reserveBytes();
-      freeBytes = (double) disk.freeBytes() - disk.reserveBytes();
+  /** Returns the filled slices, the earliest first; none if no token is charged for any. */
+  public List<SpaceCharge> charges() {
+    List<SpaceCharge> charges = new ArrayList<>();
+    if (shares.largest().isPresent()) {
+      for (String token : filled) {
+        boolean continues = !charges.isEmpty() && charges.get(0).token().equals(token);
+        charges.add(0, new SpaceCharge(token, continues ? charges.remove(0).slices() + 1 : 1));
+      }
     }
+    return charges;
+  }
+
+  /** Continues with the {@link #charges} of an earlier run. */
+  public void restore(List<SpaceCharge> charges) {
+    release(0);
+    for (SpaceCharge charge : charges) {
+      for (int i = 0; i < charge.slices(); i++) {
+        push(charge.token());
+      }
+    }
+    findLargest();
+  }
+
+  /** Charges or releases the slices that have filled or emptied since the last measurement. */
+  void measured(StorageSpace space, long storedBytes) {
+    long spareBytes = space.spareBytes(storedBytes);
+    double upperBytes =
+        space instanceof StorageSpace.Memory memory
+            ? memory.limitBytes() / 4.0
+            : (double) RESERVES * ((StorageSpace.Disk) space).reserveBytes();
+    double lowerBytes = (double) space.bytesBefore(0, 1, 1) - spareBytes;
+    double upperSlice = upperBytes / UPPER_SLICES;
+    double lowerSlice = lowerBytes / (SLICES - UPPER_SLICES);
     int slices =
-        freeBytes >= sharedBytes ? 0 : (int) (SLICES * (1 - Math.max(0, freeBytes) / sharedBytes));
+        spareBytes >= upperBytes
+            ? 0
+            : (int)
+                Math.min(
+                    SLICES, UPPER_SLICES - spareBytes / (spareBytes < 0 ? lowerSlice : upperSlice));
     if (slices > filled.size()) {
-      fill(slices, sharedBytes / SLICES);
+      fill(slices, upperSlice, lowerSlice);
     } else if (slices + 1 < filled.size() || (slices == 0 && isCounting())) {
       // Without the margin of one slice, noise at a boundary would halve the counts to nothing.
       release(slices);
     }
   }
 
-  private void fill(int slices, double sliceBytes) {
+  private void push(String token) {
+    filled.push(token);
+    shares.add(token, 1, 0);
+  }
+
+  private void fill(int slices, double upperSlice, double lowerSlice) {
     Map.Entry<String, Long> most =
         written.entrySet().stream()
             .max(Map.Entry.comparingByValue())
             .orElse(Map.entry(FairShare.ANONYMOUS, 0L));
-    double explained = (double) MAX_AMPLIFICATION * most.getValue() / sliceBytes;
-    for (int added = 1; filled.size() < slices; added++) {
-      String token = added <= explained ? most.getKey() : FairShare.ANONYMOUS;
-      filled.push(token);
-      shares.add(token, 1, 0);
+    double explainedBytes = (double) MAX_AMPLIFICATION * most.getValue();
+    while (filled.size() < slices) {
+      explainedBytes -= filled.size() < UPPER_SLICES ? upperSlice : lowerSlice;
+      push(explainedBytes >= 0 ? most.getKey() : FairShare.ANONYMOUS);
     }
     written.replaceAll((token, bytes) -> bytes / 2);
     findLargest();

@@ -33,6 +33,7 @@ import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.RestoreMark;
+import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
@@ -146,6 +147,7 @@ public final class ReplicationWireNumbers {
         .add(196, DiskMessage.RestartReply.class)
         .add(197, DiskState.class)
         .add(198, DiskReport.class)
+        .add(549, SpaceCharge.class)
         .addCarried(199, DiskReport.All.class)
         .add(170, DiskMessage.DiskReports.class)
         .addCarried(300, LedgerItems.class)

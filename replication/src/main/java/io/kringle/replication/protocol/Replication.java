@@ -163,6 +163,7 @@ public final class Replication {
         node.setAside.restore(stored.arc(), kept);
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.restore(heard);
+        node.spaceShares.restore(heard.charges());
       } else {
         RaftGroup group = adopt(stored.arc(), (ArcMeta) meta);
         group.recover();
@@ -307,6 +308,7 @@ public final class Replication {
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();
+      node.memberDisks.setCharges(node.spaceShares.charges());
     }
     diskGossip.send(groups.all());
     node.memberDisks.save(node.storage);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.FairShare;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.messages.stored.SpaceCharge;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,12 +15,13 @@ final class SpaceSharesTest {
   private static final long RESERVE = 128 * MIB;
   private static final long WRITE = 64 * 1024;
 
-  private final SpaceShares shares = new SpaceShares();
-  private long free = 6 * RESERVE;
+  private SpaceShares shares = new SpaceShares();
+  private long free = 8 * RESERVE;
+  private long stored;
 
   private void grow(long bytes) {
     free -= bytes;
-    shares.measured(new StorageSpace.Disk(free, RESERVE));
+    shares.measured(new StorageSpace.Disk(free, RESERVE), stored);
   }
 
   private void flood(String token, int amplification) {
@@ -30,14 +33,41 @@ final class SpaceSharesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 9})
-  void eachFloodLeavesAQuarterOfTheRestWhateverAWriteCosts(int amplification) {
+  void eachFloodLeavesAQuarterOfTheSlicesWhateverAWriteCosts(int amplification) {
     flood("first", amplification);
-    assertThat(free - RESERVE).isBetween(120 * MIB, 128 * MIB);
+    assertThat(free - RESERVE).isBetween(248 * MIB, 256 * MIB);
     assertThat(shares.warning().orElseThrow()).contains("first");
 
     flood("second", amplification);
-    assertThat(free - RESERVE).isBetween(28 * MIB, 32 * MIB);
+    assertThat(free - RESERVE).isBetween(104 * MIB, 128 * MIB);
     assertThat(shares.refusal("third")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 300 * MIB, 50_000 * MIB})
+  void oneFloodEndsBeforeCachesAndBlobsGiveWay(long storedBytes) {
+    stored = storedBytes;
+    free += 1_024 * MIB;
+
+    flood("greedy", 3);
+
+    assertThat(new StorageSpace.Disk(free, RESERVE).spareBytes(stored))
+        .isBetween(120 * MIB, 128 * MIB);
+  }
+
+  @Test
+  void restoredChargesAreReleasedInTheSameOrder() {
+    flood("first", 3);
+    flood("second", 3);
+    List<SpaceCharge> charges = shares.charges();
+
+    shares = new SpaceShares();
+    shares.restore(charges);
+
+    assertThat(shares.charges()).isEqualTo(charges);
+    grow(-RESERVE);
+    assertThat(shares.refusal("second")).isEmpty();
+    assertThat(shares.warning().orElseThrow()).contains("first");
   }
 
   @Test
@@ -61,7 +91,7 @@ final class SpaceSharesTest {
       grow(-MIB);
     }
 
-    assertThat(free - RESERVE).isGreaterThan(120 * MIB);
+    assertThat(free - RESERVE).isGreaterThan(248 * MIB);
   }
 
   @Test
@@ -77,7 +107,7 @@ final class SpaceSharesTest {
 
   @Test
   void callersWithoutATokenTakeEverythingAndNobodyElseIsBlamed() {
-    grow(RESERVE + 2 * MIB);
+    grow(RESERVE + 3 * MIB);
     shares.count("modest", 1, WRITE / 2);
     flood(FairShare.ANONYMOUS, 3);
 
@@ -92,7 +122,7 @@ final class SpaceSharesTest {
     assertThat(shares.refusal("greedy")).isEmpty();
     assertThat(shares.isShort()).isTrue();
 
-    grow(-4 * RESERVE);
+    grow(-5 * RESERVE);
     assertThat(shares.isShort()).isFalse();
     assertThat(shares.isCounting()).isFalse();
   }

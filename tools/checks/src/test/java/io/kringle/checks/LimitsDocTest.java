@@ -106,11 +106,24 @@ final class LimitsDocTest {
     List<Row> divided = ROWS.stream().filter(row -> row.share().matches("token|name")).toList();
 
     assertThat(ROWS)
-        .allMatch(row -> row.share().matches("token|name|scope|own|connection|admin|none"));
+        .allMatch(
+            row -> row.share().matches("token|name|scope|own|connection|address|admin|fallback"));
     assertThat(divided)
         .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
     assertThat(dividing)
         .isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
+  }
+
+  @Test
+  void everyRuleIsExplainedAndUsed() throws IOException {
+    List<String> explained =
+        Files.readAllLines(Checkout.root().resolve("docs/limits.md")).stream()
+            .map(line -> line.split(" ?\\| ?", -1))
+            .filter(cells -> cells.length == 4 && !cells[1].matches("share|-+"))
+            .map(cells -> cells[1])
+            .toList();
+
+    assertThat(explained).hasSameElementsAs(ROWS.stream().map(Row::share).toList());
   }
 
   @Test

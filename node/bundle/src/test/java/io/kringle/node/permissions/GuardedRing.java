@@ -79,6 +79,15 @@ final class GuardedRing implements AutoCloseable {
         node, disk, Duration.ofMillis(100), id -> Optional.ofNullable(disks.get(id)));
   }
 
+  /** Observes all messages, instead of recording those of clients. */
+  void watch(Simulation.Watcher watcher) {
+    simulation.watch(watcher);
+  }
+
+  Disk disk(Kringle node) {
+    return disks.get(node.members().self().id());
+  }
+
   private void observe(Peer from, Peer to, Message message) {
     if (from.isClient()) {
       record(from, Optional.empty(), message);

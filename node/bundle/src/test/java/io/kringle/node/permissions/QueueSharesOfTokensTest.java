@@ -2,16 +2,22 @@ package io.kringle.node.permissions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.pubsub.messages.MessageId;
+import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.routing.messages.RoutingMessage.Hop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +76,34 @@ final class QueueSharesOfTokensTest {
     assertThat(value(greedy.askThroughAMember(write(1))))
         .isInstanceOf(ClientMessage.NotLeader.class);
     assertThat(value(greedy.ask(write(1)))).isInstanceOf(RecordMessage.WriteReply.class);
+  }
+
+  @Test
+  void otherMembersLearnTheTrueTokenOfABroadcast() {
+    GuardedRing.Liar greedy = guarded.liar(GREEDY);
+    guarded.get(guarded.ring.joined(guarded.ring.add()));
+    guarded.run(Duration.ofSeconds(5));
+    List<String> tokens = new ArrayList<>();
+    guarded.watch(
+        (now, from, to, message) -> {
+          Message body = message instanceof Hop hop ? GuardedRing.decode(hop.body()) : message;
+          if (!from.isClient() && body instanceof RingWideMessage.BroadcastRequest request) {
+            tokens.add(request.token());
+          } else if (!from.isClient() && body instanceof RingWideMessage.Flood flood) {
+            tokens.add(flood.token());
+          }
+        });
+    Id id = greedy.self.id();
+
+    greedy.ask(
+        new RingWideMessage.BroadcastRequest(
+            new MessageId(id, 1, 1), greedy.self, id, id, 0, 1_000, Bytes.EMPTY, MODEST.label()));
+    greedy.ask(
+        new RingWideMessage.Flood(
+            new MessageId(id, 1, 2), greedy.self, 1, Bytes.EMPTY, MODEST.label()));
+    guarded.run(Duration.ofSeconds(1));
+
+    assertThat(tokens).containsExactly(GREEDY.label(), GREEDY.label());
   }
 
   private static Message value(Result<Message> result) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.StoreWrite;
+import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.replication.StorageSpace;
 import io.kringle.testing.SimulatedSpace;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -18,12 +20,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The token that fills the members' space is rejected while other tokens can still write. */
 final class SpaceSharesOfTokensTest {
@@ -105,13 +110,14 @@ final class SpaceSharesOfTokensTest {
 
     assertThat(untilRejected(store)).contains("'greedy' (greedy-id) has had its share");
 
-    assertThat(used).isBetween(LIMIT * 85 / 100, LIMIT * 92 / 100);
+    assertThat(used).isBetween(LIMIT * 68 / 100, LIMIT * 73 / 100);
     assertThat(guarded.get(guarded.member().health()).actions())
         .anyMatch(text -> text.contains("'greedy' (greedy-id) has taken the most"));
     Kringle modest = guarded.client(grant("modest"));
     for (Flood each : Flood.values()) {
       guarded.get(each.store.apply(modest, "modest-" + each));
     }
+    guarded.get(modest.caches().cache("prices", String.class).put("key", "value"));
     guarded.get(gateway.run(GREEDY, "kv/old", () -> node.store().delete("old")));
     use(-LIMIT / 10);
     guarded.get(store.apply("again"));
@@ -132,11 +138,83 @@ final class SpaceSharesOfTokensTest {
       failureOf(store.apply("key" + i)).ifPresentOrElse(rejected -> {}, () -> use(VALUE.length()));
     }
 
-    assertThat(used).isLessThan(LIMIT * 96 / 100);
+    assertThat(used).isLessThan(LIMIT * 75 / 100);
     for (int member = 0; member < MEMBERS; member++) {
       assertThat(guarded.get(guarded.ring.node(member).health()).actions())
           .anyMatch(text -> text.contains("'greedy' (greedy-id) has taken the most"));
     }
+  }
+
+  @Test
+  void aRestartGivesAFloodNoNewShare() {
+    Kringle greedy = guarded.client(GREEDY);
+    untilRejected(name -> greedy.store().put(name, VALUE));
+    guarded.run(Duration.ofSeconds(2));
+
+    guarded.ring.crash(0);
+    guarded.ring.restart(0);
+    guarded.get(guarded.ring.joined(0));
+    use(0);
+
+    assertThat(failureOf(guarded.client(GREEDY).store().put("more", VALUE)).orElseThrow())
+        .hasMessageContaining("has had its share");
+    guarded.get(guarded.client(grant("modest")).store().put("modest", VALUE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"client", "gateway"})
+  void blobsLeaveAQuarterOfTheDiskForOtherTokensEvenAfterARestart(String via) {
+    guarded.disk(guarded.member()).capacity(4_050);
+    Supplier<Kringle> caller =
+        () -> via.equals("client") ? guarded.client(GREEDY) : guarded.member();
+    Kringle before = caller.get();
+    // A member keeps any copy that it finds while it starts, also that of a failed put.
+    guarded.run(Duration.ofSeconds(15));
+
+    assertThat(putBlob(before, 4_000, 0).orElseThrow()).hasMessageContaining("three quarters");
+    guarded.run(Duration.ofSeconds(2));
+    int stored = 0;
+    while (stored < 30 && putBlob(before, 200, stored).isEmpty()) {
+      stored++;
+    }
+
+    assertThat(stored).isEqualTo(15);
+    assertThat(guarded.get(guarded.member().health()).actions())
+        .anyMatch(
+            text -> text.contains("'greedy' (greedy-id) holds the most of this node's space"));
+    guarded.ring.crash(0);
+    guarded.ring.restart(0);
+    guarded.get(guarded.ring.joined(0));
+    guarded.run(Duration.ofSeconds(15));
+    Kringle after = caller.get();
+    assertThat(putBlob(after, 200, 100)).isPresent();
+    guarded.get(guarded.client(grant("modest")).blobs().put(blob(200, 101)));
+    guarded.get(after.blobs().delete(MemoryEngine.manifest(blob(200, 0).toString()).id().hex()));
+    guarded.get(after.blobs().delete(MemoryEngine.manifest(blob(200, 1).toString()).id().hex()));
+    guarded.run(Duration.ofSeconds(15));
+    assertThat(putBlob(after, 200, 102)).isEmpty();
+  }
+
+  @Test
+  void concurrentPutsOfBlobsGetNoMoreThanTheShare() {
+    guarded.disk(guarded.member()).capacity(4_050);
+    Kringle greedy = guarded.client(GREEDY);
+
+    List<? extends CompletionStage<?>> puts =
+        IntStream.range(0, 30).mapToObj(number -> greedy.blobs().put(blob(200, number))).toList();
+
+    assertThat(puts.stream().filter(put -> failureOf(put).isEmpty()).count()).isBetween(12L, 15L);
+  }
+
+  private Optional<Throwable> putBlob(Kringle node, int length, int number) {
+    return failureOf(
+        node.feature(GatewayCallers.class)
+            .run(GREEDY, "blobs/", () -> node.blobs().put(blob(length, number))));
+  }
+
+  /** The path is the content. */
+  private static Path blob(int length, int number) {
+    return Path.of(("%0" + length + "d").formatted(number));
   }
 
   @Test

@@ -249,7 +249,10 @@ final class ProcessNode implements NodeInstance {
     choice = choosing;
     made.replication().onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
     bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
-    bound.tunnel(config.seeds(), (id, done) -> inbound.execute(() -> made.nat().find(id, done)));
+    bound.tunnel(
+        config.seeds(),
+        (id, done) -> inbound.execute(() -> made.nat().find(id, done)),
+        made.nat()::knows);
     stack = made;
     return made;
   }

@@ -1,5 +1,6 @@
 package io.kringle.node.spi;
 
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.service.ServiceHost;
@@ -8,6 +9,7 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 import io.kringle.transport.nat.NodeLookup;
+import java.util.function.Supplier;
 
 /** Gives a feature's protocol code access to the core protocols and the node's settings. */
 public record LayerContext(
@@ -19,4 +21,5 @@ public record LayerContext(
     Ledgers ledgers,
     ServiceHost services,
     FeatureSettings settings,
-    NodeLookup nodes) {}
+    NodeLookup nodes,
+    Supplier<GatewayCallers> gateway) {}

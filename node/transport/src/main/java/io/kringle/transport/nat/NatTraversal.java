@@ -104,6 +104,11 @@ public final class NatTraversal implements NodeLookup {
     later(() -> relay.find(id).ifPresentOrElse(it -> ended.accept(Result.ok(it)), search::advance));
   }
 
+  /** Returns whether {@link #find} needs no message for an id. */
+  public boolean knows(Id id) {
+    return relay.find(id).isPresent();
+  }
+
   /**
    * Opens a path to a peer that has none. A second call for the same peer starts afresh, and both
    * calls get its result.

@@ -7,6 +7,7 @@ import io.kringle.codec.MessageTooLargeException;
 import io.kringle.codec.UnknownType;
 import io.kringle.common.LogThrottle;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,9 +202,10 @@ public final class TcpTransport {
    *
    * @param seeds the addresses at which a client may enter, besides those that it has reached
    * @param lookup finds the members that clients ask for; it calls back on the event loop
+   * @param isKnown whether the lookup of an id needs no message; called on the event loop
    */
-  public void tunnel(List<Endpoint> seeds, NodeLookup lookup) {
-    links.tunnels.enable(seeds, lookup);
+  public void tunnel(List<Endpoint> seeds, NodeLookup lookup, Predicate<Id> isKnown) {
+    links.tunnels.enable(seeds, lookup, isKnown);
   }
 
   /** Returns the connections, for the protocols. */

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Connects the transport of a client to its {@link TunnelClient}, and that of a member to its
@@ -52,7 +53,7 @@ final class Tunnels {
             context.loop(), () -> sockets.newLoop(new DefaultThreadFactory("kringle-relay", true)));
   }
 
-  void enable(List<Endpoint> seeds, NodeLookup lookup) {
+  void enable(List<Endpoint> seeds, NodeLookup lookup, Predicate<Id> isKnown) {
     Duration timeout = context.config().timeouts().connect();
     Dialer dialer = dialer(Sockets.From.ANY);
     if (context.self().isClient()) {
@@ -70,7 +71,13 @@ final class Tunnels {
       server =
           Optional.of(
               new TunnelServer(
-                  self, context.ring()::ringId, whileActive(lookup), dialer, splicer, limits));
+                  self,
+                  context.ring()::ringId,
+                  whileActive(lookup),
+                  isKnown,
+                  dialer,
+                  splicer,
+                  limits));
     }
   }
 

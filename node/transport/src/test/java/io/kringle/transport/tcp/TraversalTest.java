@@ -246,7 +246,9 @@ class TraversalTest {
       node.on(
           transport -> {
             transport.tunnel(
-                List.of(entry.endpoint()), (id, done) -> done.accept(Result.ok(listening)));
+                List.of(entry.endpoint()),
+                (id, done) -> done.accept(Result.ok(listening)),
+                id -> false);
             return true;
           });
     }

@@ -61,7 +61,7 @@ class TunnelTest {
     open.add(0, node);
     node.on(
         transport -> {
-          transport.tunnel(seeds, (wanted, done) -> done.accept(find(wanted)));
+          transport.tunnel(seeds, (wanted, done) -> done.accept(find(wanted)), any -> false);
           return true;
         });
     return node;

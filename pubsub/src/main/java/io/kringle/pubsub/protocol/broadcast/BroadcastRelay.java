@@ -98,7 +98,8 @@ public final class BroadcastRelay {
         share.to(),
         spread.hops() + 1,
         threeQuarters().toMillis(),
-        spread.payload());
+        spread.payload(),
+        spread.token());
   }
 
   private static AskOptions timeout(BroadcastRequest part) {

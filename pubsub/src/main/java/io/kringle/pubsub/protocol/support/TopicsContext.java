@@ -45,6 +45,11 @@ public record TopicsContext(
 
   /** Returns the token that is charged for what a peer asks for. A member has none. */
   public String tokenOf(Peer peer) {
+    return tokenOf(world, peer);
+  }
+
+  /** As {@link #tokenOf(Peer)}, for a component without a context. */
+  public static String tokenOf(World world, Peer peer) {
     Grant grant = world.links().grant(peer);
     // Otherwise a client could escape its share by closing its connection behind a request.
     return peer.isClient() && grant.equals(Grant.NOTHING)

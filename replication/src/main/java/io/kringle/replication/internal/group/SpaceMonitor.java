@@ -14,6 +14,9 @@ public final class SpaceMonitor {
   private final ReplicationContext node;
   private final RaftGroups groups;
 
+  /** Measured only periodically, as that is not cheap. */
+  private long storedBytes;
+
   public SpaceMonitor(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
@@ -21,12 +24,14 @@ public final class SpaceMonitor {
 
   /** Measures after each write from now on: a fast client fills a heap within one tick. */
   public void start() {
+    storedBytes = node.storage.storedBytes().orElse(0);
     node.journal.afterWrite(this::measure);
     node.pressure.onRelief(() -> groups.all().forEach(group -> group.follower.pressureFell()));
   }
 
   /** Runs the periodic check. */
   public void tick() {
+    storedBytes = node.storage.storedBytes().orElse(0);
     measure();
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
@@ -38,7 +43,7 @@ public final class SpaceMonitor {
   private void measure() {
     node.pressure.measure();
     SpaceLevel before = node.spaceLevel();
-    node.setSpace(node.storage.space());
+    node.setSpace(node.storage.space(), storedBytes);
     node.storage.setShortOfSpace(node.spaceShares.isShort());
     if (node.spaceLevel() == before) {
       return;

@@ -28,10 +28,7 @@ import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.TransactionMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
-import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
-import io.kringle.ring.placement.Zones;
-import io.kringle.routing.Delivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +41,6 @@ import java.util.function.Function;
 
 /** Serves incoming reads and writes, or redirects them if this node is not the leader. */
 public final class OperationServer {
-  private static final int HINTS = 6;
 
   private final ReplicationContext node;
   private final RaftGroups groups;
@@ -128,7 +124,8 @@ public final class OperationServer {
             node.routing.onDeliver(
                 type,
                 (delivery, request, to) -> {
-                  if (hidesToken(delivery, request)) {
+                  if (node.callers.isUnknown(delivery)
+                      && !(request instanceof ClientMessage.Locate)) {
                     to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
                   } else {
                     serve(
@@ -138,17 +135,6 @@ public final class OperationServer {
                         reply -> to.reply(visibleTo(delivery.origin(), reply)));
                   }
                 }));
-  }
-
-  /**
-   * Whether a client's request was forwarded, as those for a member that accepts no connections
-   * are, so that its token is unknown here. The client must send it again over its own connection.
-   */
-  private boolean hidesToken(Delivery delivery, ClientMessage request) {
-    return delivery.hops() > 1
-        && delivery.origin().isClient()
-        && !(request instanceof ClientMessage.Locate)
-        && node.callers.ofClient.apply(delivery.origin().id()).isEmpty();
   }
 
   private void serve(
@@ -489,27 +475,13 @@ public final class OperationServer {
   private ClientMessage.NotLeader elsewhere(Id id) {
     Optional<Replica> here = replica(id);
     List<Peer> others =
-        here.map(it -> it.configuration().voters()).orElseGet(() -> likelyReplicas(id));
+        here.map(it -> it.configuration().voters())
+            .orElseGet(() -> LikelyReplicas.of(node.ring, id));
     Optional<Peer> leader =
         here.isPresent()
             ? here.get().leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
     return new ClientMessage.NotLeader(
         leader, others.stream().filter(peer -> !node.isSelf(peer)).map(node::current).toList());
-  }
-
-  /**
-   * With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. For an
-   * id beyond the leaves there is no hint, because following hints would cross the ring node by
-   * node. The caller routes its lookup instead.
-   */
-  private List<Peer> likelyReplicas(Id id) {
-    LeafSet leaves = node.ring.leafSet();
-    if (!leaves.isWholeRing() && !leaves.covers(id)) {
-      return List.of();
-    }
-    List<Peer> near = leaves.closest(id, Integer.MAX_VALUE);
-    int count = Zones.areMixed(near, node.ring::zoneOf) ? near.size() : HINTS;
-    return Zones.spread(near, count, node.ring::zoneOf);
   }
 }

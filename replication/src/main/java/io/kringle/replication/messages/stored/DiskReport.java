@@ -21,10 +21,14 @@ public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
    * @param members the other members of its groups
    * @param doubted the unresolved loss of its own disk: its sequence number, and the one others
    *     know
+   * @param charges the tokens that have filled the last part of its own disk
    */
-  public record All(List<DiskReport> members, Optional<DiskState> doubted) implements Message {
+  public record All(
+      List<DiskReport> members, Optional<DiskState> doubted, List<SpaceCharge> charges)
+      implements Message {
     public All {
       members = List.copyOf(members);
+      charges = List.copyOf(charges);
     }
   }
 }

@@ -173,7 +173,7 @@ final class FollowerTest {
 
   @Test
   void followerWithFullDiskAcceptsEntriesOnlyUpToFirstPut() {
-    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL));
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL), 0);
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);
     append(LEADER, 1, 0, 0, 3, new Entry.Noop(1), value, new Entry.Noop(1));

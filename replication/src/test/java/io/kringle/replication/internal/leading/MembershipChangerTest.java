@@ -238,7 +238,7 @@ final class MembershipChangerTest {
     leadOwnArc();
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isEmpty();
-    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL));
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL), 0);
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isNotEmpty();
   }

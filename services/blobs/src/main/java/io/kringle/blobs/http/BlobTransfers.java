@@ -10,6 +10,7 @@ import io.kringle.BlobDelivery;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
+import io.kringle.blobs.runtime.BlobRoom;
 import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -42,6 +43,7 @@ final class BlobTransfers {
 
   private final SharedLimit uploads = limit(MAX_UPLOADS, "uploads");
   private final SharedLimit downloads = limit(MAX_DOWNLOADS, "downloads");
+  private final UploadShares shares = new UploadShares();
 
   private BlobTransfers() {}
 
@@ -80,11 +82,16 @@ final class BlobTransfers {
       throw new ProblemException(413, "a blob has at most " + KringleBlobs.MAX_LENGTH + " bytes");
     }
     Runnable release = admit(request, of(request).uploads);
+    KringleBlobs blobs = request.node().blobs();
+    UploadShares.Upload upload =
+        of(request).shares
+        .new Upload(
+            request.caller().label(), () -> ((BlobRoom) blobs).room().toCompletableFuture().join());
     return conflicting(
             request.charging(
                 "blobs/" + options.name().orElse(""),
-                () ->
-                    UploadStream.pipe(request, body -> request.node().blobs().put(body, options))))
+                () -> UploadStream.pipe(request, body -> blobs.put(upload.limit(body), options))))
+        .whenComplete((blob, failure) -> upload.close())
         .whenComplete((blob, failure) -> release.run())
         .thenApply(
             blob ->

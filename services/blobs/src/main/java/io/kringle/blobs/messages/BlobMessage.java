@@ -5,6 +5,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
@@ -346,8 +347,16 @@ public sealed interface BlobMessage extends Message {
    * Tells a node to keep a durable copy.
    *
    * @param isUrgent whether a put is waiting for the copy
+   * @param isAdditional whether the blob is new or gets more copies, as opposed to a repair
+   * @param token the label of the token that has created the blob
    */
-  record Assignment(BlobId id, long ticket, boolean isUrgent) {}
+  record Assignment(
+      BlobId id, long ticket, boolean isUrgent, boolean isAdditional, long length, String token) {
+    public Assignment {
+      Ranges.within("length", length, 0, KringleBlobs.MAX_LENGTH);
+      Grant.checkLabel(token);
+    }
+  }
 
   /** Announces the sender to the tracker, which responds with a sample of {@link Peers}. */
   record Announce(BlobId id, boolean isComplete, boolean isDialable) implements BlobMessage {}

@@ -8,6 +8,7 @@ import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Event;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -44,7 +45,7 @@ final class CopyReporter implements Heartbeats.Listener {
   final World world;
   final CatalogClient catalog;
   final LocalStore store;
-  final Duties.Limits limits = Duties.Limits.create();
+  final Duties.Limits limits;
   final long session;
   final boolean isMember;
 
@@ -77,6 +78,7 @@ final class CopyReporter implements Heartbeats.Listener {
     this.catalog = catalog;
     this.store = store;
     world = node.world();
+    limits = Duties.Limits.create(new CopyShares(store, this::bytesForCaches));
     session = world.random().nextLong();
     startedAt = world.now();
     heartbeats = new Heartbeats(catalog, () -> new Heartbeat(self(), session, intent), this);
@@ -330,6 +332,13 @@ final class CopyReporter implements Heartbeats.Listener {
     store.erase(deleted, done);
   }
 
+  /** On a disk that also has the store, caches give way by this much earlier than blobs. */
+  private long bytesForCaches() {
+    return node.services().space() instanceof StorageSpace.Disk
+        ? StorageSpace.compactionBytes(node.services().storedBytes())
+        : 0;
+  }
+
   void health(HealthReport report) {
     // A distant shard may count on a copy that this node has lost, until the confirmation expires.
     boolean mayBeCountedOn = isMember && !nodes.isSmallRing() && nodes.isCurrent(startedAt);
@@ -339,6 +348,7 @@ final class CopyReporter implements Heartbeats.Listener {
     } else if (unmet > 0) {
       report.risk("blobs of which this node must still make a durable copy: " + unmet);
     }
+    limits.shares().warning().ifPresent(report::action);
     List<BlobId> unlisted = unlisted();
     if (!unlisted.isEmpty()) {
       report.action(

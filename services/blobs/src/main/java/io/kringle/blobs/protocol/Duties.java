@@ -35,29 +35,32 @@ final class Duties {
   private final Limits limits;
 
   /**
-   * The limits that all shards of a node share. The copies of puts are not limited.
+   * The limits that all shards of a node share. The copies of puts are limited only by space.
    *
    * @param repairs for the downloads that restore copies
    * @param syncs for complete copies, of which a restart has thousands. A sync may hash the copy
    * @param pins for the downloads that complete pinned copies
    */
-  record Limits(Slots repairs, Slots syncs, Slots pins) {
+  record Limits(Slots repairs, Slots syncs, Slots pins, CopyShares shares) {
     private static final int CONCURRENCY = 4;
 
-    static Limits create() {
-      return new Limits(new Slots(CONCURRENCY), new Slots(CONCURRENCY), new Slots(CONCURRENCY));
+    static Limits create(CopyShares shares) {
+      return new Limits(
+          new Slots(CONCURRENCY), new Slots(CONCURRENCY), new Slots(CONCURRENCY), shares);
     }
   }
 
   /** This node's progress on one assignment. */
   private static final class Duty {
     final Assignment assignment;
+    final CopyShares.Charge charge;
     CopyState state = CopyState.PARTIAL;
     boolean isFetching;
     long endedAt;
 
-    Duty(Assignment assignment) {
+    Duty(Assignment assignment, CopyShares shares) {
       this.assignment = assignment;
+      this.charge = shares.new Charge(assignment.token(), assignment.length());
     }
   }
 
@@ -71,11 +74,15 @@ final class Duties {
   }
 
   void add(Assignment assignment) {
-    duties.put(assignment.id(), new Duty(assignment));
+    Duty duty = new Duty(assignment, limits.shares());
+    Optional.ofNullable(duties.put(assignment.id(), duty)).ifPresent(old -> old.charge.end());
+    if (!assignment.isAdditional()) {
+      duty.charge.count();
+    }
   }
 
   void remove(BlobId id) {
-    duties.remove(id);
+    Optional.ofNullable(duties.remove(id)).ifPresent(old -> old.charge.end());
   }
 
   boolean contains(BlobId id) {
@@ -133,10 +140,11 @@ final class Duties {
       return;
     }
     duty.isFetching = true;
-    Async<Boolean> work =
+    Async<Boolean> download =
         whole.isPresent()
             ? done -> fetch(whole.get().manifest()).start(done)
             : catalog.manifest(duty.assignment.id()).then(this::fetch);
+    Async<Boolean> work = duty.charge.admit(whole.isPresent(), download);
     if (duty.assignment.isUrgent()) {
       run(duty, work, () -> {});
     } else {

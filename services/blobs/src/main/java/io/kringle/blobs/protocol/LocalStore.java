@@ -27,6 +27,9 @@ public interface LocalStore {
 
   void find(BlobId id, Consumer<Result<Optional<LocalCopy>>> done);
 
+  /** Returns the bytes that further blobs can take, if cached copies are evicted. */
+  Async<Long> room();
+
   /** Downloads the missing pieces. A durable copy is also marked and synced. */
   Async<Boolean> fetch(Manifest manifest, boolean isDurable);
 

@@ -94,6 +94,11 @@ final class Placement {
     return putCopies > 0 && !isAbandoned();
   }
 
+  /** Returns whether a new holder would be for a put that takes more space, and not a repair. */
+  boolean isGrowing(Entry entry) {
+    return !entry.isPublished() || (isPutting() && putCopies > entry.copies());
+  }
+
   boolean isAbandoned() {
     return world.now() - putPolledAt > PUT_TIMEOUT;
   }
@@ -234,7 +239,11 @@ final class Placement {
     }
     return Optional.of(
         passedOver.values().stream().anyMatch(each -> each.is(CopyState.NO_SPACE))
-            ? Failure.of(Failure.Kind.NO_SPACE, reason + "free disk space, or ask for fewer copies")
+            ? Failure.of(
+                Failure.Kind.NO_SPACE,
+                reason
+                    + "free disk space, of which the blobs of one token get three quarters, or ask"
+                    + " for fewer copies")
             : Failure.of(
                 Failure.Kind.UNAVAILABLE,
                 reason

@@ -128,7 +128,16 @@ final class ReportHandler {
     boolean hasItsTicket =
         holder.map(Holder::ticket).orElse(0L).equals(copy.map(Copy::ticket).orElse(0L));
     if (holder.isPresent() && !hasItsTicket && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
-      assigned.add(new Assignment(id, holder.get().ticket(), supervisor.placement(id).isPutting()));
+      Entry entry = table.get(id).orElseThrow();
+      Placement placement = supervisor.placement(id);
+      assigned.add(
+          new Assignment(
+              id,
+              holder.get().ticket(),
+              placement.isPutting(),
+              placement.isGrowing(entry),
+              entry.length(),
+              entry.tokenOf(Optional.empty())));
     }
     Optional<Notice.Kind> notice = copy.flatMap(each -> judge(sum.node, each));
     notice.ifPresent(kind -> notices.add(new Notice(id, kind)));

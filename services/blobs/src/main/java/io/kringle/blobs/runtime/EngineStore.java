@@ -39,6 +39,11 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   }
 
   @Override
+  public Async<Long> room() {
+    return done -> deliver(engine.room(), done);
+  }
+
+  @Override
   public Async<Boolean> fetch(Manifest manifest, boolean isDurable) {
     Purpose purpose = isDurable ? Purpose.DURABLE : Purpose.CACHE;
     return done -> deliver(engine.fetch(manifest, purpose).thenApply(fetched -> true), done);

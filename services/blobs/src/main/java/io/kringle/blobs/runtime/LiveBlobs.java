@@ -56,7 +56,7 @@ import java.util.function.Predicate;
  * Implements {@link KringleBlobs}. An operation asks the {@link BlobsLayer} about the blob, and
  * lets the {@link BlobEngine} move its bytes.
  */
-final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
+final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private static final String MANAGE = "blob_manage";
@@ -145,6 +145,11 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
                 reportCopies();
               }
             });
+  }
+
+  @Override
+  public CompletionStage<Long> room() {
+    return installed.orElseThrow().room();
   }
 
   @Override

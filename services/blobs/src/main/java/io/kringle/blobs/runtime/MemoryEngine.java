@@ -56,6 +56,12 @@ public final class MemoryEngine implements BlobEngine {
     final NavigableMap<BlobId, Stored> files = new TreeMap<>();
     private final Set<BlobId> released = new HashSet<>();
     boolean isFull;
+    private long capacity = 1L << 50;
+
+    /** Sets the bytes that the disk has for blobs. Only the shares of tokens depend on it. */
+    public void capacity(long bytes) {
+      capacity = bytes;
+    }
 
     /** Returns whether the disk has a complete copy. */
     public boolean has(BlobId id) {
@@ -176,6 +182,19 @@ public final class MemoryEngine implements BlobEngine {
   @Override
   public CompletionStage<Upload> ingest(InputStream content) {
     throw new UnsupportedOperationException("this engine keeps no bytes");
+  }
+
+  @Override
+  public CompletionStage<Long> room() {
+    long used =
+        disk.files.values().stream()
+            .filter(
+                file ->
+                    file.isComplete
+                        && (!file.marks.isEmpty() || uploads.contains(file.manifest.id())))
+            .mapToLong(file -> file.manifest.length())
+            .sum();
+    return CompletableFuture.completedFuture(disk.capacity - used);
   }
 
   @Override

@@ -31,21 +31,11 @@ final class Capacities {
   private static final long DISK_BUDGET = 1L << 30;
   private static final int MEMORY_BUDGET_DIVISOR = 4;
 
-  /** The thresholds in memory, as shares of the limit. Health warns between them. */
-  private static final double MEMORY_SHRINK = 0.75;
-
+  /** The second threshold in memory, as a share of the limit. Health warns before it. */
   private static final double MEMORY_FULL = 0.9;
 
-  /** The thresholds on a disk, as multiples of the reserve. */
-  private static final double DISK_SHRINK = 2;
-
+  /** The second threshold on a disk, as a multiple of the reserve. */
   private static final double DISK_FULL = 1.5;
-
-  /**
-   * A compaction needs space for a copy of its input. So the thresholds on a disk are higher by the
-   * size of the stored data, up to that of a large compaction.
-   */
-  private static final long MAX_COMPACTION_BYTES = 1L << 30;
 
   /** Caches take only this part of the space at a time, as logs and other nodes may need it too. */
   private static final int GROWTH_DIVISOR = 4;
@@ -94,25 +84,13 @@ final class Capacities {
             ? memory.limitBytes() / MEMORY_BUDGET_DIVISOR
             : DISK_BUDGET;
     long budget = config.budgetBytes() > 0 ? config.budgetBytes() : automatic;
-    long free = before(space, storedBytes, MEMORY_SHRINK, DISK_SHRINK);
+    long free = space.spareBytes(storedBytes);
     long growth =
         free > 0
             ? Math.min(CachesConfig.MAX_BYTES, free / GROWTH_DIVISOR)
             : Math.max(-CachesConfig.MAX_BYTES, free);
-    boolean isFull = before(space, storedBytes, MEMORY_FULL, DISK_FULL) <= 0;
+    boolean isFull = space.bytesBefore(storedBytes, MEMORY_FULL, DISK_FULL) <= 0;
     return new Capacity(budget / shards, growth / shards, isFull);
-  }
-
-  /** Returns the bytes that are left before a threshold. */
-  private static long before(
-      StorageSpace space, long stored, double shareOfLimit, double reserves) {
-    if (space instanceof StorageSpace.Memory memory) {
-      return (long) ((double) memory.limitBytes() * shareOfLimit) - memory.usedBytes();
-    }
-    StorageSpace.Disk disk = (StorageSpace.Disk) space;
-    return disk.freeBytes()
-        - Math.min(stored, MAX_COMPACTION_BYTES)
-        - (long) ((double) disk.reserveBytes() * reserves);
   }
 
   /** Returns the smallest known capacity of the members that store a shard, and asks them again. */

@@ -16,11 +16,13 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +66,13 @@ public final class TunnelServer {
       Id self,
       Supplier<Optional<Id>> ring,
       NodeLookup lookup,
+      Predicate<Id> isKnown,
       Dialer dialer,
       Splicer splicer,
       Limits limits) {
     this.self = self;
     this.ring = ring;
-    this.members = new MemberLookups(lookup);
+    this.members = new MemberLookups(lookup, isKnown, System::nanoTime);
     this.dialer = dialer;
     this.splicer = splicer;
     this.limits = limits;
@@ -133,7 +136,10 @@ public final class TunnelServer {
       } else if (request.isForwarded() || ringHash.isEmpty()) {
         refuse(client, "a different node answers at this address", false);
       } else {
-        members.find(request.member(), found -> located(client, request, found));
+        members.find(
+            request.member(),
+            ((InetSocketAddress) client.remoteAddress()).getAddress(),
+            found -> located(client, request, found));
       }
     }
 

@@ -250,6 +250,11 @@ public final class BlobStore implements AutoCloseable {
     return Shards.select(files, shard);
   }
 
+  /** Returns the bytes that further blobs can take, if cached copies are evicted. Blocks. */
+  public long room() {
+    return context.space().room() + evictable().mapToLong(BlobFile::presentBytes).sum();
+  }
+
   /** Returns the current totals, without blocking. */
   public Usage usage() {
     List<BlobFile> all = list();

@@ -59,6 +59,11 @@ final class DiskSpace {
                 .formatted(target, missing));
   }
 
+  /** Returns the bytes that blobs can still take, including the reserved ones. Blocks. */
+  long room() {
+    return usableBytes.getAsLong() - 2 * storeReserveBytes;
+  }
+
   /** Blocks, and throws {@code NO_SPACE} if others have filled the disk since the reservation. */
   void check(long bytes) {
     long shortage = bytes + storeReserveBytes * 3 / 2 - usableBytes.getAsLong();

@@ -74,6 +74,9 @@ public interface BlobEngine {
    */
   CompletionStage<BitSet> changedShards(boolean includesUsed);
 
+  /** Returns the bytes that further blobs can take, if cached copies are evicted. */
+  CompletionStage<Long> room();
+
   /** Lists the copies of the blobs in one shard of the catalog. */
   CompletionStage<List<LocalCopy>> list(int shard);
 

@@ -319,6 +319,11 @@ public final class SwarmEngine implements BlobEngine {
   }
 
   @Override
+  public CompletionStage<Long> room() {
+    return threads.run(threads.changes, () -> store().room());
+  }
+
+  @Override
   public CompletionStage<BitSet> changedShards(boolean includesUsed) {
     return query(new BitSet(), present -> present.takeChangedShards(includesUsed));
   }

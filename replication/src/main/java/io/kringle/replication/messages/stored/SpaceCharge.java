@@ -1,0 +1,15 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
+
+/** Consecutive slices of the last part of a node's space that one token has filled. */
+public record SpaceCharge(String token, int slices) {
+  /** The number of slices in that part. */
+  public static final int SLICES = 256;
+
+  public SpaceCharge {
+    Grant.checkLabel(token);
+    Ranges.within("slices", slices, 0, SLICES);
+  }
+}
