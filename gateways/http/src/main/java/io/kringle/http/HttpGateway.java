@@ -92,10 +92,8 @@ final class HttpGateway implements RequestHandler {
             BrowserRules.checkStream(head);
           }
           return isListing(route)
-              ? listings
-                  .computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES))
-                  .run(admitted.caller(), 1, thread, () -> route.handler().apply(admitted))
-              : call(route, admitted);
+              ? admitted.inTurn(listings.computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES)), 1, () -> route.handler().apply(admitted))
+              : admitted.whileConnected(() -> call(route, admitted));
         });
   }
 

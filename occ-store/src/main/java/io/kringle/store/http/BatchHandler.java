@@ -49,7 +49,7 @@ final class BatchHandler {
           Stream<String> written =
               operations.stream().filter(each -> !each.isRead()).map(KeyOperation::key);
           return BulkReads.run(
-              request, reads, () -> request.chargingKeys(written, () -> run(store, operations)));
+              request, reads, () -> request.chargingKeys(written, () -> run(request, store, operations)));
         });
   }
 
@@ -72,14 +72,14 @@ final class BatchHandler {
     return operations;
   }
 
-  private static CompletionStage<Response> run(KringleStore store, List<KeyOperation> operations) {
+  private static CompletionStage<Response> run(Request request, KringleStore store, List<KeyOperation> operations) {
     List<String> reads =
         operations.stream().filter(KeyOperation::isRead).map(KeyOperation::key).toList();
     List<StoreWrite> writes =
         operations.stream().flatMap(operation -> operation.write().stream()).toList();
-    var written = perKey(store.writeAll(writes), writes.stream().map(StoreWrite::key).toList());
+    var written = perKey(request.cancelOnDisconnect(store.writeAll(writes)), writes.stream().map(StoreWrite::key).toList());
     // The response may be large, so it is encoded neither on the node's loop nor on a connection's.
-    return perKey(store.getAll(reads), reads)
+    return perKey(request.cancelOnDisconnect(store.getAll(reads)), reads)
         .thenCombineAsync(
             written,
             (found, done) -> response(operations, found.iterator(), done.iterator()),

@@ -25,11 +25,7 @@ final class BulkReads {
     }
     long bytes =
         Math.min(Records.MAX_BATCH_BYTES, reads * request.context().settings().maxValueBytes());
-    return request
-        .context()
-        .frontend()
-        .shared(BulkReads.class, BulkReads::new)
-        .turns
-        .run(request.caller(), bytes, request.thread(), handler);
+    Turns turns = request.context().frontend().shared(BulkReads.class, BulkReads::new).turns;
+    return request.inTurn(turns, bytes, handler);
   }
 }

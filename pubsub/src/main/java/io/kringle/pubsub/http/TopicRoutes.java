@@ -244,11 +244,9 @@ public final class TopicRoutes implements RouteProvider {
         payload ->
             acceptors.isPresent()
                 ? ok(
-                    request
-                        .whileConnected(topics.manycast(topic, payload, acceptors.get(), options))
+                    topics.manycast(topic, payload, acceptors.get(), options)
                         .thenApply(TopicRoutes::replies))
-                : request
-                    .whileConnected(topics.anycast(topic, payload, options))
+                : topics.anycast(topic, payload, options)
                     .thenApply(Responses::bytes));
   }
 

@@ -86,7 +86,7 @@ public record Request(
   /** Reads the body, as {@link BodyReader#read} does; rejects a compressed body with 415. */
   public <T> CompletionStage<T> read(int maxBytes, Function<byte[], CompletionStage<T>> handler) {
     requireUncompressed();
-    return context.bodies().read(caller, body, maxBytes, handler);
+    return context.bodies().read(caller, body, maxBytes, bytes -> whileConnected(() -> handler.apply(bytes)));
   }
 
   /** Rejects a compressed body with 415. */
@@ -105,17 +105,33 @@ public record Request(
   }
 
   /**
-   * Cancels a call of the Java API if the client disconnects, so that it does not begin if it still
-   * waits. It is for calls that queue for the application's handlers, and not for those that must
-   * finish without their client.
+   * Runs an operation unless the client has disconnected, and cancels the call of the Java API that
+   * it waits for if the client disconnects later. The gateway, {@link #read} and {@link #inTurn} do
+   * this for each handler; a handler needs it only after another wait of its own.
    *
-   * @return the call, which still ends with its true outcome: a client that has only half-closed
-   *     its connection reads that
+   * @return the result, which still is the true outcome: a client that has only half-closed its
+   *     connection reads that
+   * @throws ProblemException 503 if the client has disconnected
    */
-  public <T> CompletionStage<T> whileConnected(CompletionStage<T> call) {
-    CompletableFuture<T> derived = call.thenApply(Function.<T>identity()).toCompletableFuture();
-    var unused = body.disconnected().thenRun(() -> derived.cancel(false));
-    return call;
+  public <T> CompletionStage<T> whileConnected(Supplier<CompletionStage<T>> operation) {
+    if (body.disconnected().toCompletableFuture().isDone()) {
+      throw new ProblemException(503, "the request was cancelled, and had no effect");
+    }
+    return cancelOnDisconnect(operation.get());
+  }
+
+  /** As {@link #whileConnected}, for one of several calls that a handler has made together. */
+  public <T> CompletionStage<T> cancelOnDisconnect(CompletionStage<T> result) {
+    var unused =
+        body.disconnected().thenRun(
+            () -> result.thenApply(Function.<T>identity()).toCompletableFuture().cancel(false));
+    return result;
+  }
+
+  /** Calls a handler in its turn; see {@link Turns#run}. */
+  public CompletionStage<Response> inTurn(
+      Turns turns, long weight, Supplier<CompletionStage<Response>> handler) {
+    return turns.run(caller, weight, thread, () -> whileConnected(handler));
   }
 
   /**
@@ -141,11 +157,8 @@ public record Request(
 
   /** Calls a handler that reads one stored value, once there is memory for the largest value. */
   public CompletionStage<Response> readingValue(Supplier<CompletionStage<Response>> handler) {
-    return context
-        .frontend()
-        .shared(ValueReads.class, ValueReads::new)
-        .turns
-        .run(caller, context.settings().maxValueBytes(), thread, handler);
+    Turns turns = context.frontend().shared(ValueReads.class, ValueReads::new).turns;
+    return inTurn(turns, context.settings().maxValueBytes(), handler);
   }
 
   private static final class ValueReads {

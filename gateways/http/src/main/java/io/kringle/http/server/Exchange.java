@@ -1,5 +1,7 @@
 package io.kringle.http.server;
 
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -37,6 +39,12 @@ final class Exchange {
   private static final String REVOKED =
       "the token was revoked or has expired during the request, which may have taken effect";
 
+  /**
+   * A half-close looks like a close. This is the time for a request to begin nevertheless, because
+   * some clients half-close right after their request, and then read the response.
+   */
+  private static final Duration HALF_CLOSE_GRACE = Duration.ofMillis(100);
+
   interface Listener {
     /** Called when the response has been sent. */
     void finished(boolean isLast);
@@ -56,6 +64,7 @@ final class Exchange {
   private boolean isLast;
   private boolean isSending;
   private boolean isAborted;
+  private boolean isInputClosed;
   private boolean isInterrupted;
   private long lastProgress;
   private long progress;
@@ -210,8 +219,12 @@ final class Exchange {
     if (!body.isOver()) {
       body.abort("the client closed the connection");
       sendIfDue();
+      reportDisconnect();
+    } else if (!isInputClosed) {
+      long left = body.lastPart() + HALF_CLOSE_GRACE.toNanos() - System.nanoTime();
+      channel.eventLoop().schedule(this::reportDisconnect, left, TimeUnit.NANOSECONDS);
     }
-    reportDisconnect();
+    isInputClosed = true;
   }
 
   private void reportDisconnect() {
@@ -262,6 +275,7 @@ final class Exchange {
         && now - body.lastPart() > limits.response().toNanos()
         && handler.hasResponseTimeout(head)) {
       respond(handler.timedOut(head));
+      body.disconnected().complete(null);
     } else {
       sendIfDue();
     }

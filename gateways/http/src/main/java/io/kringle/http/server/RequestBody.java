@@ -43,7 +43,7 @@ public interface RequestBody {
 
   /**
    * Completes on the connection's thread if the client closes or half-closes the connection before
-   * the handler has responded.
+   * the handler has responded, or if the server stops waiting for the response.
    */
   CompletionStage<Void> disconnected();
 

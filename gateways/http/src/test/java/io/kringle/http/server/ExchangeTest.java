@@ -3,6 +3,8 @@ package io.kringle.http.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.concurrent.TimeUnit;
 import io.kringle.http.Stub;
 import io.kringle.ring.membership.RingMessage.Heartbeat;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -34,6 +36,7 @@ final class ExchangeTest {
   private final Stub<Exchange.Listener> listener = new Stub<>(Exchange.Listener.class);
   private final CompletableFuture<Response> response = new CompletableFuture<>();
   private final Source source = new Source();
+  private RequestBody body;
 
   private static final class Source implements ResponseStream {
     final Queue<String> parts = new ArrayDeque<>(List.of("abc"));
@@ -77,7 +80,8 @@ final class ExchangeTest {
     handler.computes(
         "handle",
         with -> {
-          ((RequestBody) with[1]).require(permit.instance());
+          body = (RequestBody) with[1];
+          body.require(permit.instance());
           return response;
         });
     HttpRequest head = new DefaultHttpRequest(version, HttpMethod.GET, "/");
@@ -91,6 +95,20 @@ final class ExchangeTest {
             listener.instance());
     exchange.begin(handler.instance(), InetAddress.getLoopbackAddress());
     return exchange;
+  }
+
+  @Test
+  void aHalfCloseCancelsARequestAfterItHadTimeToBegin() {
+    channel.freezeTime();
+    Exchange exchange = begin(HttpVersion.HTTP_1_1);
+    exchange.add(LastHttpContent.EMPTY_LAST_CONTENT);
+
+    exchange.endOfInput();
+    assertThat(body.disconnected()).isNotDone();
+
+    channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+    channel.runScheduledPendingTasks();
+    assertThat(body.disconnected()).isDone();
   }
 
   private void checkToken(Exchange exchange, CompletableFuture<Boolean> isValid) {

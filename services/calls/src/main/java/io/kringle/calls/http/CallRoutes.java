@@ -73,8 +73,7 @@ public final class CallRoutes implements RouteProvider {
     return request
         .read(
             body ->
-                request.whileConnected(
-                    services.service(service, byte[].class, byte[].class).call(key, body, options)))
+                services.service(service, byte[].class, byte[].class).call(key, body, options))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

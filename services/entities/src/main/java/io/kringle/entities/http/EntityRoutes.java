@@ -107,9 +107,8 @@ public final class EntityRoutes implements RouteProvider {
             EntityType.MAX_VALUE_BYTES,
             command ->
                 isTell
-                    ? Responses.noContent(request.whileConnected(entity.tell(command, options)))
-                    : request
-                        .whileConnected(entity.ask(command, options))
+                    ? Responses.noContent(entity.tell(command, options))
+                    : entity.ask(command, options)
                         .thenApply(Responses::bytes))
         .exceptionally(Responses::callFailure);
   }

@@ -154,6 +154,8 @@ final class EntitiesHttpTest extends GatewayFixture {
       String request = head.formatted(key, gateway.getAuthority()) + "{\"amount\":1}";
       client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
       Await.await().until(() -> listed().get("messages").asInt() == 2);
+      // Unlike a half-close, a reset cancels even a request that has just arrived.
+      client.setSoLinger(true, 0);
     }
     assertThat(listed().get("messages").asInt()).isPositive();
     unblocked.complete(true);

@@ -143,7 +143,7 @@ public final class ScheduleRoutes implements RouteProvider {
     CompletionStage<?> done = CompletableFuture.completedFuture(null);
     for (String queue : queues) {
       done =
-          done.thenCompose(previous -> of(request, queue).list())
+          done.thenCompose(previous -> request.whileConnected(of(request, queue)::list))
               .thenAccept(
                   found -> found.forEach(each -> all.add(new TaskJson.QueueSchedule(each, queue))));
     }
