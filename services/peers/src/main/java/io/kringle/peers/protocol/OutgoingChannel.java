@@ -3,6 +3,10 @@ package io.kringle.peers.protocol;
 import static io.kringle.peers.messages.ChannelMessage.WINDOW;
 import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
+import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.node.spi.admission.Backlog;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
@@ -47,6 +51,7 @@ public final class OutgoingChannel {
   private final Deque<Pending> inFlight = new ArrayDeque<>();
 
   private final Deque<Pending> waiting = new ArrayDeque<>();
+  private final Backlog backlog = new Backlog();
   private final List<Consumer<Result<Boolean>>> endListeners = new ArrayList<>();
 
   /** Null once the channel is open, or has failed to open. */
@@ -69,7 +74,21 @@ public final class OutgoingChannel {
   /** The responses to polls up to this one predate the last retransmission. */
   private long repairedAt;
 
-  private record Pending(boolean request, Bytes payload, Consumer<Result<Bytes>> done) {}
+  /** Since when the peer has had the first payload in flight to handle. */
+  private long busySince;
+
+  /**
+   * A payload without an outcome.
+   *
+   * @param within the timeout of a request, or the wait that shows an overload for a message
+   */
+  private record Pending(
+      boolean request,
+      Bytes payload,
+      long since,
+      long within,
+      BooleanSupplier isCancelled,
+      Consumer<Result<Bytes>> done) {}
 
   OutgoingChannel(
       World world,
@@ -94,15 +113,28 @@ public final class OutgoingChannel {
 
   /** Sends a message; {@code done} receives an empty payload when the peer has handled it. */
   public void send(Bytes payload, Consumer<Result<Bytes>> done) {
-    enqueue(new Pending(false, payload, done));
+    send(payload, () -> false, done);
   }
 
-  /** Sends a request. It keeps its place in the channel after the timeout. */
+  /** Sends a message, unless it is cancelled while it waits. */
+  public void send(Bytes payload, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done) {
+    long within = config.channelTimeout().toNanos();
+    enqueue(new Pending(false, payload, world.now(), within, isCancelled, done));
+  }
+
+  /** Sends a request, unless it times out while it waits. */
   public void request(Bytes payload, Duration timeout, Consumer<Result<Bytes>> done) {
+    request(payload, timeout, () -> false, done);
+  }
+
+  /** Sends a request, unless it times out or is cancelled while it waits. */
+  public void request(
+      Bytes payload, Duration timeout, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done) {
     String reason =
         "node " + peer.brief() + " did not respond within " + timeout.toMillis() + " ms";
     Failure late = Failure.of(Kind.TIMEOUT, reason);
-    enqueue(new Pending(true, payload, Callbacks.within(world, timeout, late, done)));
+    Consumer<Result<Bytes>> timed = Callbacks.within(world, timeout, late, done);
+    enqueue(new Pending(true, payload, world.now(), timeout.toNanos(), isCancelled, timed));
   }
 
   /** Closes the channel once all its payloads have an outcome. */
@@ -127,7 +159,8 @@ public final class OutgoingChannel {
     } else if (closing) {
       pending.done().accept(Result.failed(Kind.CLOSED, "the channel is closed"));
     } else if (inFlight.size() + waiting.size() >= MAX_QUEUED
-        || queuedBytes + size > MAX_QUEUED_BYTES) {
+        || queuedBytes + size > MAX_QUEUED_BYTES
+        || backlog.isTooLong(inFlight.size() + waiting.size(), 1, pending.within())) {
       String advice = " is full; wait until earlier messages are acknowledged";
       pending
           .done()
@@ -140,16 +173,52 @@ public final class OutgoingChannel {
   }
 
   private void flush() {
-    while (!waiting.isEmpty()
-        && inFlight.size() < WINDOW
-        && inFlightBytes < WINDOW_BYTES
-        && transmit(sent() + 1, waiting.element())) {
-      inFlightBytes += waiting.element().payload().size();
-      inFlight.add(waiting.remove());
-      counters.sent++;
+    while (!waiting.isEmpty() && inFlight.size() < WINDOW && inFlightBytes < WINDOW_BYTES) {
+      if (isUnwanted(waiting.element())) {
+        drop(waiting.remove());
+      } else if (transmit(sent() + 1, waiting.element())) {
+        busySince = inFlight.isEmpty() ? world.now() : busySince;
+        inFlightBytes += waiting.element().payload().size();
+        inFlight.add(waiting.remove());
+        counters.sent++;
+      } else {
+        break;
+      }
+    }
+    if (waiting.isEmpty() && inFlight.isEmpty()) {
+      backlog.emptied();
     }
     if (closing && end == null && waiting.isEmpty() && inFlight.isEmpty()) {
       finish(Result.ok(true));
+    }
+  }
+
+  private boolean isOverdue(Pending pending) {
+    return world.now() - pending.since() >= pending.within();
+  }
+
+  private boolean isUnwanted(Pending pending) {
+    return pending.isCancelled().getAsBoolean() || (pending.request() && isOverdue(pending));
+  }
+
+  /** The timer of a request reports its timeout. */
+  private void drop(Pending pending) {
+    queuedBytes -= pending.payload().size();
+    if (pending.isCancelled().getAsBoolean()) {
+      pending.done().accept(Result.failed(CallWindows.CANCELLED));
+    }
+  }
+
+  /** Notices an overload, and frees the room of the payloads that will not be sent. */
+  private void sweep() {
+    if (Stream.concat(inFlight.stream(), waiting.stream()).anyMatch(this::isOverdue)) {
+      backlog.timedOut();
+    }
+    List<Pending> unwanted = new ArrayList<>();
+    waiting.removeIf(pending -> isUnwanted(pending) && unwanted.add(pending));
+    if (!unwanted.isEmpty()) {
+      unwanted.forEach(this::drop);
+      flush();
     }
   }
 
@@ -193,6 +262,7 @@ public final class OutgoingChannel {
       poll(false);
     }
     timer = world.after(next, this::tick);
+    sweep();
   }
 
   void received(ChannelMessage message) {
@@ -225,6 +295,8 @@ public final class OutgoingChannel {
     }
     Pending pending = inFlight.remove();
     confirmed++;
+    backlog.served(world.now() - busySince);
+    busySince = world.now();
     inFlightBytes -= pending.payload().size();
     queuedBytes -= pending.payload().size();
     unreportedBytes += handled.payload().size();

@@ -1,5 +1,7 @@
 package io.kringle.peers.runtime;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringlePeers;
@@ -33,24 +35,31 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
         () -> {
           Duration limit = Arguments.timeout(timeout);
           return submit(
-              "peer_request", payload, (bytes, done) -> channel.request(bytes, limit, done));
+              "peer_request", payload, (bytes, isCancelled, done) -> channel.request(bytes, limit, isCancelled, done));
         });
   }
 
+  private interface Operation {
+    void start(Bytes payload, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done);
+  }
+
   private KringleFuture<byte[]> submit(
-      String name, byte[] payload, BiConsumer<Bytes, Consumer<Result<Bytes>>> operation) {
+      String name, byte[] payload, Operation operation) {
     if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
       String reason = payload.length + " bytes exceed the maximum of 900 KiB; use a blob";
       return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
     }
     Bytes copy = Bytes.of(payload.clone());
-    return calls.ask(
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    KringleFuture<byte[]> call = calls.ask(
         name,
         Lane.NONE,
         ApiFailures::of,
         inOwner(
             done ->
-                operation.accept(copy, result -> done.accept(result.map(b -> b.array().clone())))));
+                operation.start(copy, isCancelled::get, result -> done.accept(result.map(b -> b.array().clone())))));
+    calls.whenCancelled(call, () -> isCancelled.set(true));
+    return call;
   }
 
   @Override

@@ -133,6 +133,51 @@ class ChannelSimulationTest {
     assertThat(network.sent).filteredOn(ChannelMessage.Handled.class::isInstance).hasSize(1);
   }
 
+  /** Connects to a peer that handles 100 payloads per second. */
+  private OutgoingChannel connectToSlowPeer() {
+    network.start(
+        "b",
+        sender ->
+            (request, payload, done) -> {
+              handled.add(Integer.valueOf(payload.toUtf8()));
+              network.schedule(10, () -> done.accept(Outcome.OK, payload));
+            });
+    return connect(network.start("a", echo));
+  }
+
+  @Test
+  void aPayloadThatIsCancelledOrTimesOutWhileItWaitsIsNotSent() {
+    OutgoingChannel channel = connectToSlowPeer();
+    for (int i = 0; i < ChannelMessage.WINDOW; i++) {
+      channel.send(Bytes.utf8("0"), result -> {});
+    }
+    channel.send(Bytes.utf8("1"), () -> true, result -> outcomes.put(1, describe(result)));
+    channel.request(
+        Bytes.utf8("2"), Duration.ofMillis(1), result -> outcomes.put(2, describe(result)));
+    channel.send(Bytes.utf8("3"), result -> outcomes.put(3, describe(result)));
+
+    network.run(10_000);
+
+    assertThat(outcomes.values()).containsExactly("CLOSED", "TIMEOUT", "OK");
+    assertThat(handled).containsOnly(0, 3);
+  }
+
+  @Test
+  void tenTimesTheCapacityOfAPeerKeepsItsGoodput() {
+    OutgoingChannel channel = connectToSlowPeer();
+    List<String> results = new ArrayList<>();
+    for (int millis = 0; millis < 8_000; millis++) {
+      if (millis == 5_000) {
+        results.clear();
+      }
+      channel.request(Bytes.utf8("0"), Duration.ofSeconds(1), end -> results.add(describe(end)));
+      network.run(1);
+    }
+
+    assertThat(results).containsOnly("OK", "OVERLOADED");
+    assertThat(results).filteredOn("OK"::equals).hasSizeGreaterThan(270);
+  }
+
   @Test
   void anOfflineNodeFailsConnectAndASilentOneFailsTheChannel() {
     ModelNetwork.Node a = network.start("a", echo);
