@@ -92,7 +92,10 @@ final class HttpGateway implements RequestHandler {
             BrowserRules.checkStream(head);
           }
           return isListing(route)
-              ? admitted.inTurn(listings.computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES)), 1, () -> route.handler().apply(admitted))
+              ? admitted.inTurn(
+                  listings.computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES)),
+                  1,
+                  () -> route.handler().apply(admitted))
               : admitted.whileConnected(() -> call(route, admitted));
         });
   }

@@ -2,7 +2,6 @@ package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.CacheOptions;
 import io.kringle.DetachedLease;
 import io.kringle.Kringle;
 import io.kringle.KringleException.Kind;
@@ -14,40 +13,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Overloads a ring whose links carry a fixed number of messages per second, from a client. */
 class OverloadedRingTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TICK = Duration.ofMillis(20);
-
-  private static final Map<String, BiFunction<Kringle, Integer, KringleFuture<?>>> OPERATIONS =
-      new TreeMap<>(
-          Map.of(
-              "put", (node, i) -> node.store().put("key" + i, "value"),
-              "get", (node, i) -> node.store().get("key" + i),
-              "update", (node, i) -> node.store().update("key" + i, old -> Update.set(new byte[1])),
-              "transact", OverloadedRingTest::transact,
-              "cache",
-                  (node, i) ->
-                      node.caches()
-                          .cache("cache", String.class, CacheOptions.DEFAULT)
-                          .get("key" + i),
-              "lease status", (node, i) -> node.leases().status("lease" + i)));
+  private static final List<String> COMMON =
+      List.of("write", "get", "update", "transact", "cache_get", "lease_manage");
 
   private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
   private final Kringle client = ring.get(ring.joined(ring.addClient()), LIMIT);
   private final List<Ended> ended = new ArrayList<>();
+  private Duration timeout = TIMEOUT;
   private int calls;
 
   /** A call that has ended; {@code failure} is null after a success. */
@@ -58,17 +46,12 @@ class OverloadedRingTest {
     ring.close();
   }
 
-  static List<String> operations() {
-    return List.copyOf(OPERATIONS.keySet());
+  static List<String> commonLanes() {
+    return COMMON;
   }
 
-  private static KringleFuture<Void> transact(Kringle node, int number) {
-    return node.store()
-        .transact(
-            transaction -> {
-              transaction.put("from" + number, new byte[1]);
-              transaction.put("to" + number, new byte[1]);
-            });
+  static List<String> otherLanes() {
+    return LaneOperations.ALL.keySet().stream().filter(lane -> !COMMON.contains(lane)).toList();
   }
 
   private void limitLinks(int messagesPerSecond) {
@@ -108,7 +91,7 @@ class OverloadedRingTest {
     }
     return ended.stream()
             .skip(before)
-            .filter(each -> each.failure() == null && each.took().compareTo(TIMEOUT) <= 0)
+            .filter(each -> each.failure() == null && each.took().compareTo(timeout) <= 0)
             .count()
         / (double) seconds;
   }
@@ -118,20 +101,45 @@ class OverloadedRingTest {
   }
 
   @ParameterizedTest
-  @MethodSource("operations")
-  void tenTimesTheCapacityKeepsGoodputAndLeases(String name) {
-    IntFunction<KringleFuture<?>> operation = i -> OPERATIONS.get(name).apply(client, i);
+  @MethodSource("commonLanes")
+  void tenTimesTheCapacityKeepsGoodputAndLeases(String lane) {
+    overload(lane);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("otherLanes")
+  void tenTimesTheCapacityKeepsGoodputAndLeasesInEveryOtherLane(String lane) {
+    overload(lane);
+  }
+
+  private void overload(String name) {
+    IntFunction<KringleFuture<?>> operation = i -> LaneOperations.ALL.get(name).apply(client, i);
+    LaneOperations.prepare(ring, name);
+    timeout = name.matches("enqueue|queue_.*|saga_.*") ? TIMEOUT.multipliedBy(2) : TIMEOUT;
     Lease lease = ring.get(client.leases().acquire("held", Duration.ofSeconds(3), LIMIT), LIMIT);
-    limitLinks(200);
+    ring.get(operation.apply(-2), LIMIT);
+    // A low capacity keeps the test cheap.
+    limitLinks(
+        name.matches("get|get_all|write.*|commit|cache_(get|inv.*)|(entity|lease)_manage")
+            ? 100
+            : name.matches("cache_load|lease_acquire|watch") ? 400 : 200);
+    if (name.matches("enqueue|publish|saga_start")) {
+      // One message carries many of these calls.
+      ring.simulation()
+          .network()
+          .limit(400, message -> 1 + LaneOperations.payloadBytes(message) / 500);
+    }
     goodput(1, keepOpen(64, operation));
-    double capacity = goodput(3, keepOpen(64, operation));
+    double capacity = goodput(2, keepOpen(64, operation));
     Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
 
-    goodput(10, load);
+    goodput((int) timeout.toSeconds() * 2, load);
     Duration settled = ring.now();
-    double goodput = goodput(5, load);
+    double goodput = goodput(4, load);
 
-    assertThat(goodput).isGreaterThan(0.9 * capacity);
+    // A load follows a miss, and the cost of a miss whose load is rejected is lost.
+    assertThat(goodput).isGreaterThan((name.equals("cache_load") ? 0.5 : 0.9) * capacity);
     assertThat(lease.isValid()).isTrue();
     assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
     List<Duration> refusals =
@@ -141,7 +149,7 @@ class OverloadedRingTest {
             .sorted()
             .toList();
     assertThat(refusals.get(refusals.size() * 9 / 10)).isLessThanOrEqualTo(TICK);
-    ring.run(TIMEOUT);
+    ring.run(timeout);
     assertThat(open()).isZero();
     ring.get(operation.apply(-1), Duration.ofSeconds(1));
   }
@@ -154,7 +162,10 @@ class OverloadedRingTest {
         ring.get(client.leases().acquireDetached("other", "me", LIMIT, LIMIT), LIMIT);
     limitLinks(800);
     IntFunction<KringleFuture<?>> mixed =
-        i -> i % 2 == 0 ? client.store().put("key" + i, "value") : transact(client, i);
+        i ->
+            i % 2 == 0
+                ? client.store().put("key" + i, "value")
+                : LaneOperations.transact(client, i);
 
     // More than kringle.max-calls.
     keepOpen(17_000, mixed).run();
@@ -182,6 +193,53 @@ class OverloadedRingTest {
     ring.run(TIMEOUT);
 
     assertThat(open()).isZero();
+    assertThat(failures()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"get", "transact"})
+  void manyClientsTogetherKeepGoodputAndLeases(String lane) {
+    List<Kringle> clients =
+        IntStream.range(0, 16)
+            .mapToObj(any -> ring.get(ring.joined(ring.addClient()), LIMIT))
+            .toList();
+    Lease lease = ring.get(client.leases().acquire("held", Duration.ofSeconds(10), LIMIT), LIMIT);
+    IntFunction<KringleFuture<?>> operation =
+        i -> LaneOperations.ALL.get(lane).apply(clients.get(i % clients.size()), i);
+    ring.run(TIMEOUT);
+    ring.simulation().network().limitReceivers(lane.equals("get") ? 300 : 1_000);
+    goodput(1, keepOpen(64, operation));
+    double capacity = goodput(2, keepOpen(64, operation));
+    Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
+
+    goodput(5, load);
+
+    assertThat(goodput(3, load)).isGreaterThan(0.9 * capacity);
+    assertThat(lease.isValid()).isTrue();
+    assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
+  }
+
+  @Test
+  void acquisitionsThatWaitForAHolderDoNotHoldUpOthers() {
+    ring.get(client.leases().acquire("held", LIMIT, LIMIT), LIMIT);
+
+    keepOpen(200, i -> client.leases().acquire("held", LIMIT, LIMIT)).run();
+
+    ring.get(client.leases().acquire("free", LIMIT, LIMIT), Duration.ofSeconds(1));
+    ring.run(TIMEOUT);
+    assertThat(ended).isEmpty();
+  }
+
+  @Test
+  void theWindowRecoversFromADelayThatNoQueueCauses() {
+    Runnable load = keepOpen(64, i -> client.store().put("key" + i, "value"));
+    ring.run(TIMEOUT);
+    ring.get(client.store().put("key", "value"), LIMIT);
+    IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(300)));
+
+    goodput(10, load);
+
+    assertThat(goodput(3, load)).isGreaterThan(90);
     assertThat(failures()).isEmpty();
   }
 

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,12 +43,13 @@ import org.junit.jupiter.api.Test;
  * Checks that every asynchronous method of the API keeps the excess of a burst on the calling node,
  * where a cancellation still stops it. The methods are found by reflection, so a new one fails
  * until it passes a window, or is listed here with a reason. {@link OverloadedRingTest} shows what
- * the windows achieve.
+ * the windows achieve, and must know each that is found here.
  */
 class PacedOperationsTest {
   private static final int BURST = 80;
   private static final int WINDOW = 64;
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Pattern LANE = Pattern.compile("the '(.+)' call was cancelled");
 
   /** The methods, or whole interfaces, that pass no window, by reason. */
   private static final Map<String, List<String>> EXEMPT =
@@ -80,12 +82,7 @@ class PacedOperationsTest {
               "StoreWatch",
               "TopicSubscription"),
           "it waits for an event, and its number is limited",
-          List.of(
-              "KringleSaga.outcome",
-              "KringleStore.watch",
-              "KringleStore.watchPrefix",
-              "KringleMap.watch",
-              "KringleMap.watchPrefix"),
+          List.of("KringleSaga.outcome"),
           "the receiver admits it",
           List.of("KringleService", "KringleServices", "KringlePeers.connect", "PeerChannel"),
           "a simulated ring has no blobs",
@@ -115,6 +112,7 @@ class PacedOperationsTest {
   /** The calls that lead from a node to each interface. */
   private final Map<Class<?>, List<Method>> paths = new LinkedHashMap<>();
 
+  private final Set<String> lanes = new TreeSet<>();
   private String taskId;
 
   @Test
@@ -146,6 +144,10 @@ class PacedOperationsTest {
     }
     assertThat(violations).isEmpty();
     assertThat(unused).as("exemptions without a method").isEmpty();
+    assertThat(LaneOperations.ALL)
+        .as("the lanes that are overloaded")
+        .containsKeys(lanes.toArray(String[]::new));
+    assertThat(lanes).hasSizeGreaterThan(25);
     assertThat(paced).isGreaterThan(100);
   }
 
@@ -172,6 +174,8 @@ class PacedOperationsTest {
     ring.run(Duration.ofNanos(1_000));
     derived.forEach(stage -> stage.cancel(false));
     ring.get(CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new)), LIMIT);
+    outcomes.forEach(
+        each -> LANE.matcher(each.join()).results().forEach(lane -> lanes.add(lane.group(1))));
     long stopped = outcomes.stream().filter(each -> each.join().startsWith("CLOSED")).count();
     return stopped >= BURST - WINDOW
         ? Optional.empty()

@@ -49,7 +49,9 @@ final class BatchHandler {
           Stream<String> written =
               operations.stream().filter(each -> !each.isRead()).map(KeyOperation::key);
           return BulkReads.run(
-              request, reads, () -> request.chargingKeys(written, () -> run(request, store, operations)));
+              request,
+              reads,
+              () -> request.chargingKeys(written, () -> run(request, store, operations)));
         });
   }
 
@@ -72,12 +74,16 @@ final class BatchHandler {
     return operations;
   }
 
-  private static CompletionStage<Response> run(Request request, KringleStore store, List<KeyOperation> operations) {
+  private static CompletionStage<Response> run(
+      Request request, KringleStore store, List<KeyOperation> operations) {
     List<String> reads =
         operations.stream().filter(KeyOperation::isRead).map(KeyOperation::key).toList();
     List<StoreWrite> writes =
         operations.stream().flatMap(operation -> operation.write().stream()).toList();
-    var written = perKey(request.cancelOnDisconnect(store.writeAll(writes)), writes.stream().map(StoreWrite::key).toList());
+    var written =
+        perKey(
+            request.cancelOnDisconnect(store.writeAll(writes)),
+            writes.stream().map(StoreWrite::key).toList());
     // The response may be large, so it is encoded neither on the node's loop nor on a connection's.
     return perKey(request.cancelOnDisconnect(store.getAll(reads)), reads)
         .thenCombineAsync(

@@ -290,7 +290,9 @@ record LiveStore(
             UpdateFunction.lane(),
             function.details()::exception,
             (stack, done) ->
-                values.apply(stack).update(key, function.on(updates, calls, stack), options, done));
+                values
+                    .apply(stack)
+                    .update(key, function.on(updates, calls, stack, done), options, done));
     calls.whenCancelled(call, () -> function.isCancelled().set(true));
     return call.onLoop()
         .thenApply(
@@ -309,7 +311,7 @@ record LiveStore(
                   Lane.of("transact"),
                   runs::exception,
                   (stack, done) ->
-                      values.apply(stack).transact(runs.on(transactions, stack), done));
+                      values.apply(stack).transact(runs.on(transactions, stack, done), done));
           calls.whenCancelled(call, runs::cancel);
           return call.onLoop().thenApply(TransactionBody.Committed::result);
         });

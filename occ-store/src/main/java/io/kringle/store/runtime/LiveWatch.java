@@ -5,11 +5,9 @@ import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.admission.Lane;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
@@ -66,10 +64,7 @@ final class LiveWatch implements StoreWatch {
   }
 
   KringleFuture<Watch> open() {
-    return calls
-        .<Watch>ask("watch", Lane.NONE, ApiFailures::of, this::open)
-        .onLoop()
-        .thenApply(this::opened);
+    return calls.<Watch>ask("watch", this::open).onLoop().thenApply(this::opened);
   }
 
   private void open(ProtocolStack stack, Consumer<Result<Watch>> done) {

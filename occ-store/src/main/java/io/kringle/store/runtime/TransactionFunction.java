@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class TransactionFunction<T> {
   }
 
   /** Returns the body for one instance of the node. */
-  TransactionBody<T> on(Executor threads, ProtocolStack stack) {
+  TransactionBody<T> on(Executor threads, ProtocolStack stack, Consumer<?> call) {
     return (reader, done) ->
         threads.execute(
             () -> {
@@ -62,7 +63,12 @@ final class TransactionFunction<T> {
               TransactionBody.Decision<T> decision =
                   transaction.end(
                       isCancelled ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
-              calls.enter(stack, () -> done.accept(decision));
+              calls.enter(
+                  stack,
+                  () -> {
+                    CallWindows.resume(call);
+                    done.accept(decision);
+                  });
             });
   }
 

@@ -10,12 +10,14 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.spi.MediaType;
 import io.kringle.store.protocol.KeyValues;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -43,7 +45,8 @@ record UpdateFunction(
   }
 
   /** Returns a resolver that runs on a handler thread, and passes its result back to the stack. */
-  KeyValues.AsyncResolver on(Executor threads, CallQueue calls, ProtocolStack stack) {
+  KeyValues.AsyncResolver on(
+      Executor threads, CallQueue calls, ProtocolStack stack, Consumer<?> call) {
     return (current, done) ->
         threads.execute(
             () -> {
@@ -51,7 +54,12 @@ record UpdateFunction(
                   isCancelled.get()
                       ? Result.failed(Failure.Kind.CLOSED, "was cancelled")
                       : resolve(current);
-              calls.enter(stack, () -> done.accept(made));
+              calls.enter(
+                  stack,
+                  () -> {
+                    CallWindows.resume(call);
+                    done.accept(made);
+                  });
             });
   }
 

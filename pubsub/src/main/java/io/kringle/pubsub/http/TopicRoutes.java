@@ -244,10 +244,10 @@ public final class TopicRoutes implements RouteProvider {
         payload ->
             acceptors.isPresent()
                 ? ok(
-                    topics.manycast(topic, payload, acceptors.get(), options)
+                    topics
+                        .manycast(topic, payload, acceptors.get(), options)
                         .thenApply(TopicRoutes::replies))
-                : topics.anycast(topic, payload, options)
-                    .thenApply(Responses::bytes));
+                : topics.anycast(topic, payload, options).thenApply(Responses::bytes));
   }
 
   private static TopicJson.Manycast replies(ManycastReplies result) {

@@ -4,8 +4,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
@@ -28,6 +30,8 @@ public final class SimulatedNetwork {
   private final ToLongBiFunction<Id, Id> distance;
   private final Set<Direction> cut = new HashSet<>();
   private ToLongFunction<Message> nanosOf = message -> 0;
+  private final Map<Id, Long> busyUntil = new HashMap<>();
+  private long receiveNanos;
   private double loss;
   private double duplication;
   private double reordering;
@@ -66,6 +70,19 @@ public final class SimulatedNetwork {
           "the bandwidth of a link must be positive, was " + bytesPerSecond);
     }
     nanosOf = message -> (long) (size.applyAsLong(message) * NANOS / bytesPerSecond);
+  }
+
+  /** Limits the messages that each node receives from all others together. */
+  public void limitReceivers(long messagesPerSecond) {
+    receiveNanos = (long) (NANOS / messagesPerSecond);
+  }
+
+  /** Returns when a message that is sent now has passed the queue of its receiver. */
+  long admit(long now, Id receiver) {
+    return receiveNanos == 0
+        ? now
+        : busyUntil.compute(
+            receiver, (id, busy) -> (busy == null ? now : Math.max(busy, now)) + receiveNanos);
   }
 
   /** Cuts one direction of a link. */

@@ -410,7 +410,8 @@ public final class Simulation {
     }
     link.answer(from);
     Message received = wire.apply(message);
-    for (long arrival : network.arrivals(now, link, received)) {
+    long admitted = network.admit(now, target.peer().id());
+    for (long arrival : network.arrivals(admitted, link, received)) {
       schedule(arrival - now, target, () -> arrive(from.peer(), target, received));
     }
   }

@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -86,7 +85,9 @@ public record Request(
   /** Reads the body, as {@link BodyReader#read} does; rejects a compressed body with 415. */
   public <T> CompletionStage<T> read(int maxBytes, Function<byte[], CompletionStage<T>> handler) {
     requireUncompressed();
-    return context.bodies().read(caller, body, maxBytes, bytes -> whileConnected(() -> handler.apply(bytes)));
+    return context
+        .bodies()
+        .read(caller, body, maxBytes, bytes -> whileConnected(() -> handler.apply(bytes)));
   }
 
   /** Rejects a compressed body with 415. */
@@ -123,8 +124,9 @@ public record Request(
   /** As {@link #whileConnected}, for one of several calls that a handler has made together. */
   public <T> CompletionStage<T> cancelOnDisconnect(CompletionStage<T> result) {
     var unused =
-        body.disconnected().thenRun(
-            () -> result.thenApply(Function.<T>identity()).toCompletableFuture().cancel(false));
+        body.disconnected()
+            .thenRun(
+                () -> result.thenApply(Function.<T>identity()).toCompletableFuture().cancel(false));
     return result;
   }
 

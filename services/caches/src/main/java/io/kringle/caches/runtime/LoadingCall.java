@@ -117,7 +117,14 @@ final class LoadingCall<T> {
       Runnable once =
           () -> {
             if (!hasStarted.getAndSet(true)) {
-              run(result -> cache.calls.enter(stack, () -> done.accept(result)));
+              run(
+                  result ->
+                      cache.calls.enter(
+                          stack,
+                          () -> {
+                            CallWindows.resume(call);
+                            done.accept(result);
+                          }));
             }
           };
       if (isNested()) {

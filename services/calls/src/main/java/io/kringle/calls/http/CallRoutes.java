@@ -72,8 +72,7 @@ public final class CallRoutes implements RouteProvider {
     KringleServices services = request.node().services();
     return request
         .read(
-            body ->
-                services.service(service, byte[].class, byte[].class).call(key, body, options))
+            body -> services.service(service, byte[].class, byte[].class).call(key, body, options))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

@@ -108,8 +108,7 @@ public final class EntityRoutes implements RouteProvider {
             command ->
                 isTell
                     ? Responses.noContent(entity.tell(command, options))
-                    : entity.ask(command, options)
-                        .thenApply(Responses::bytes))
+                    : entity.ask(command, options).thenApply(Responses::bytes))
         .exceptionally(Responses::callFailure);
   }
 

@@ -168,6 +168,7 @@ public final class LeaseClient {
   }
 
   private void onQueued(LocalLease lease, LeaseMessage.Queued queued, long sentAt) {
+    lease.whenQueued.run();
     lease.token = queued.token();
     lease.validUntil = sentAt + lease.validityNanos;
     if (queued.resource().isPresent()) {

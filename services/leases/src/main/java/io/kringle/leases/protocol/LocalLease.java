@@ -51,6 +51,7 @@ public final class LocalLease {
   Optional<LeaseMessage.Granted> granted = Optional.empty();
 
   Optional<Holder> holder = Optional.empty();
+  Runnable whenQueued = () -> {};
   boolean isOverdue;
   Timer timeout = Timer.NONE;
 
@@ -83,6 +84,11 @@ public final class LocalLease {
   /** Returns the end of the lease's validity, on {@link io.kringle.ring.World#clock}. */
   public long validUntil() {
     return validUntil;
+  }
+
+  /** Sets an action that runs whenever the leader has given the lease a place in its line. */
+  public void whenQueued(Runnable action) {
+    whenQueued = action;
   }
 
   /** Sets the user of the lease. Call it in the step in which the lease is granted. */

@@ -24,6 +24,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.VerifiedClient;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -120,13 +122,18 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
       LeaseSpec spec,
       BiFunction<ProtocolStack, LocalLease, L> toLease,
       Function<Optional<L>, Result<T>> toResult) {
-    AtomicReference<Consumer<ProtocolStack>> undo = new AtomicReference<>(stack -> {});
+    AtomicBoolean hasLeft = new AtomicBoolean();
+    AtomicReference<Consumer<ProtocolStack>> undo =
+        new AtomicReference<>(stack -> hasLeft.set(true));
     long begun = calls.nanos();
     KringleFuture<T> future =
         calls.ask(
-            // A call that waits for a holder would keep its place in a window for that long.
-            spec.maxWait().isZero() ? Lane.of("lease_acquire") : Lane.NONE,
+            Lane.of("lease_acquire"),
             (stack, done) -> {
+              if (hasLeft.get()) {
+                done.accept(Result.failed(CallWindows.CANCELLED));
+                return;
+              }
               LocalLease local =
                   layer(stack)
                       .client()
@@ -143,6 +150,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                             calls.timers().record("lease_acquire", result, calls.nanos() - begun);
                             done.accept(lease.then(toResult));
                           });
+              // From then on, the call waits for the holder, and not for the ring.
+              local.whenQueued(() -> CallWindows.leave(done));
               undo.set(current -> layer(current).client().release(local, ignored -> {}));
             });
     Runnable giveUp =

@@ -3,16 +3,14 @@ package io.kringle.peers.protocol;
 import static io.kringle.peers.messages.ChannelMessage.WINDOW;
 import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
-import io.kringle.node.spi.admission.CallWindows;
-import io.kringle.node.spi.admission.Backlog;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Failure.Kind;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.node.spi.admission.Backlog;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.peers.PeersConfig;
 import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Id;
@@ -22,7 +20,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,5 @@
 package io.kringle.peers.runtime;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringlePeers;
@@ -16,7 +14,9 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.peers.protocol.OutgoingChannel;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Implements {@link PeerChannel} by passing each call to the node's event loop. */
@@ -35,7 +35,9 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
         () -> {
           Duration limit = Arguments.timeout(timeout);
           return submit(
-              "peer_request", payload, (bytes, isCancelled, done) -> channel.request(bytes, limit, isCancelled, done));
+              "peer_request",
+              payload,
+              (bytes, isCancelled, done) -> channel.request(bytes, limit, isCancelled, done));
         });
   }
 
@@ -43,21 +45,24 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
     void start(Bytes payload, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done);
   }
 
-  private KringleFuture<byte[]> submit(
-      String name, byte[] payload, Operation operation) {
+  private KringleFuture<byte[]> submit(String name, byte[] payload, Operation operation) {
     if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
       String reason = payload.length + " bytes exceed the maximum of 900 KiB; use a blob";
       return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
     }
     Bytes copy = Bytes.of(payload.clone());
     AtomicBoolean isCancelled = new AtomicBoolean();
-    KringleFuture<byte[]> call = calls.ask(
-        name,
-        Lane.NONE,
-        ApiFailures::of,
-        inOwner(
-            done ->
-                operation.start(copy, isCancelled::get, result -> done.accept(result.map(b -> b.array().clone())))));
+    KringleFuture<byte[]> call =
+        calls.ask(
+            name,
+            Lane.NONE,
+            ApiFailures::of,
+            inOwner(
+                done ->
+                    operation.start(
+                        copy,
+                        isCancelled::get,
+                        result -> done.accept(result.map(b -> b.array().clone())))));
     calls.whenCancelled(call, () -> isCancelled.set(true));
     return call;
   }

@@ -167,7 +167,10 @@ public final class TaskRoutes implements RouteProvider {
           List<TaskRequest<byte[]>> tasks =
               parse(RequestJson.parse(body, TaskJson.Batch.class).tasks(), options);
           List<CompletableFuture<TaskJson.Result>> results =
-              queue(request, name).enqueueAll(tasks).stream().map(request::cancelOnDisconnect).map(TaskRoutes::result).toList();
+              queue(request, name).enqueueAll(tasks).stream()
+                  .map(request::cancelOnDisconnect)
+                  .map(TaskRoutes::result)
+                  .toList();
           return ok(
               CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                   .thenApply(done -> results.stream().map(CompletableFuture::join).toList())

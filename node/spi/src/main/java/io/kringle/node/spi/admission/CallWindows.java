@@ -4,6 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
+import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the excess of a node's calls on that node. Each kind of operation has a window of calls in
- * progress ({@link WindowSize}), and a queue for the others ({@link Backlog}). So the queues in
- * connections and on leaders stay short, which the renewals of leases share, and a call that is
- * rejected or cancelled has cost the ring nothing. Used in steps of the node.
+ * progress ({@link WindowSize}, {@link CongestionLimit}), and a queue for the others ({@link
+ * Backlog}). So the queues in connections and on leaders stay short, which the renewals of leases
+ * share, and a call that is rejected or cancelled has cost the ring nothing. Used in steps of the
+ * node.
  *
  * <p>Invariants: each call either begins or is rejected, once. The calls of a window begin in the
  * order of their arrival; with subjects, those of each subject do. The caller bounds their number.
@@ -32,6 +34,9 @@ public final class CallWindows {
 
   private static final Duration TIMEOUT_WITHOUT_STORE = Duration.ofSeconds(5);
   private static final Duration SWEEP = Duration.ofMillis(50);
+
+  /** A call keeps its place through a shorter wait, or else its next request would exceed it. */
+  private static final Duration PAUSE = Duration.ofMillis(10);
 
   /** Idle windows are evicted at this number of windows. */
   private static final int MAX_WINDOWS = 1_000;
@@ -69,12 +74,22 @@ public final class CallWindows {
   }
 
   /**
-   * Frees the place of the call with this callback, because it now waits for the application, and
-   * not for the ring.
+   * Soon frees the place of the call with this callback, because it now waits for the application,
+   * and not for the ring.
    */
   public static void leave(Consumer<?> done) {
     if (done instanceof Window.Place<?> place) {
-      place.leave(true);
+      place.pause();
+    }
+  }
+
+  /**
+   * Tells that the call with this callback waits for the ring again, after a function has run. A
+   * call that has left takes a place again, even in a full window.
+   */
+  public static void resume(Consumer<?> done) {
+    if (done instanceof Window.Place<?> place) {
+      place.resume();
     }
   }
 
@@ -100,9 +115,21 @@ public final class CallWindows {
     private final Alarm advance = new Alarm(scheduler, this::advance);
     private final Alarm sweep = new Alarm(scheduler, this::sweep);
     private final Failure overloaded;
+    private final Failure cancelled;
+
+    /** Null if the calls wait for the application, whose latency says nothing about the ring. */
+    private final @Nullable CongestionLimit congestion;
 
     Window(Lane lane) {
       size = new WindowSize(lane.awaitsHandler(), scheduler.now());
+      congestion =
+          lane.awaitsHandler() || lane.subject() != null
+              ? null
+              : new CongestionLimit(scheduler.now());
+      cancelled =
+          Failure.of(
+              Failure.Kind.CLOSED,
+              "the '%s' call was cancelled, and had no effect".formatted(lane.name()));
       overloaded =
           Failure.of(
               Failure.Kind.OVERLOADED,
@@ -114,9 +141,13 @@ public final class CallWindows {
       return size.running() == 0 && line.isEmpty() && subjects.isEmpty();
     }
 
+    private boolean isFull() {
+      return size.isFull() || (congestion != null && congestion.isReached(size.running()));
+    }
+
     void enter(Call<?> call) {
       Subject subject = subjects.get(call.subject());
-      if ((line.isEmpty() && !size.isFull()) || (subject != null && subject.waiting == 0)) {
+      if ((line.isEmpty() && !isFull()) || (subject != null && subject.waiting == 0)) {
         begin(call);
       } else if (backlog.isTooLong(line.size() + 1, size.running(), call.within())) {
         call.done().accept(Result.failed(overloaded));
@@ -152,14 +183,42 @@ public final class CallWindows {
       /** Null if the call shares the place of another, or has left. */
       private WindowSize.@Nullable Start start;
 
+      /** The time for which the call has had a place. */
+      private long held;
+
+      private Timer leaving = Timer.NONE;
+      private boolean hasLeft;
+      private long resumedAt = scheduler.now();
+
       Place(Call<T> call) {
         this.call = call;
-        start = count(call, 0, 1) > 1 ? null : size.begin(scheduler.now());
+        start = count(call, 0, 1) > 1 ? null : size.begin(resumedAt);
+      }
+
+      void resume() {
+        leaving.cancel();
+        resumedAt = scheduler.now();
+        if (hasLeft) {
+          hasLeft = false;
+          start = size.begin(resumedAt);
+        }
+      }
+
+      void pause() {
+        leaving.cancel();
+        leaving =
+            scheduler.after(
+                PAUSE,
+                () -> {
+                  hasLeft |= start != null;
+                  leave(true);
+                });
       }
 
       void leave(boolean isOk) {
         if (start != null) {
-          end(start, isOk);
+          held += Math.max(1, scheduler.now() - start.at());
+          end(start, resumedAt, isOk);
           start = null;
         }
       }
@@ -167,17 +226,27 @@ public final class CallWindows {
       @Override
       public void accept(Result<T> result) {
         count(call, 0, -1);
+        leaving.cancel();
+        hasLeft = false;
         leave(result.isOk());
+        if (result.isOk() && held > 0) {
+          // Capped, because calls that have outlasted an election say nothing about the next.
+          backlog.served(Math.min(held, 2 * size.target()));
+        }
         call.done().accept(result);
       }
     }
 
-    private void end(WindowSize.Start start, boolean isOk) {
+    private void end(WindowSize.Start start, long resumedAt, boolean isOk) {
       long now = scheduler.now();
       size.end(start, isOk, now);
-      if (isOk) {
-        // Capped, because calls that have outlasted an election say nothing about the next.
-        backlog.served(Math.min(now - start.at(), 2 * size.target()));
+      if (congestion != null) {
+        congestion.end(start.concurrency(), now - resumedAt, isOk, now);
+        if (isOk
+            && now - start.at() <= size.target()
+            && start.concurrency() >= WindowSize.MIN / 2) {
+          size.limitGrowth(congestion.room(start.concurrency(), now - resumedAt));
+        }
       }
       if (line.isEmpty()) {
         size.adjust(false, now);
@@ -187,8 +256,9 @@ public final class CallWindows {
     }
 
     private void advance() {
-      size.adjust(!line.isEmpty(), scheduler.now());
-      while (!line.isEmpty() && !size.isFull()) {
+      boolean isCongested = congestion != null && congestion.isInForce();
+      size.adjust(!line.isEmpty() && !isCongested, scheduler.now());
+      while (!line.isEmpty() && !isFull()) {
         Call<?> call = line.remove();
         Failure obstacle = obstacle(call);
         count(call, -1, 0);
@@ -217,6 +287,9 @@ public final class CallWindows {
         }
       }
       rejections.forEach(Runnable::run);
+      if (congestion != null && !line.isEmpty()) {
+        congestion.probe(size.running(), scheduler.now());
+      }
       advance();
       if (!line.isEmpty()) {
         sweep.within(SWEEP);
@@ -225,7 +298,7 @@ public final class CallWindows {
 
     private @Nullable Failure obstacle(Call<?> call) {
       if (call.isCancelled().getAsBoolean()) {
-        return CANCELLED;
+        return cancelled;
       }
       if (scheduler.now() - call.since() < backlog.maxWait(call.within())) {
         return null;

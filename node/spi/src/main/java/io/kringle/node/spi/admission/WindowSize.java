@@ -10,7 +10,10 @@ package io.kringle.node.spi.admission;
  * So a failure counts only if nothing succeeds, and the size grows while nothing ends.
  */
 final class WindowSize {
-  /** The size is never smaller. It is the default number of threads of a handler. */
+  /**
+   * Only a {@link CongestionLimit} takes a window below this size. It is the default number of
+   * threads of a handler.
+   */
   static final int MIN = 64;
 
   /** The longest round, and the latency that is never late. Far below the timeout of an attempt. */
@@ -116,6 +119,11 @@ final class WindowSize {
     } else {
       round.room = Math.min(round.room, start.size() * headroom);
     }
+  }
+
+  /** Keeps the size from growing beyond a bound at the end of this round. */
+  void limitGrowth(double bound) {
+    round.room = Math.min(round.room, bound);
   }
 
   /** Ends the round if it is over. The size grows only while calls wait. */

@@ -1,0 +1,95 @@
+package io.kringle.node.spi.admission;
+
+/**
+ * Takes a window below its minimum size while the ring is congested even so, because there are many
+ * callers or the calls are large. Callers cannot see each other, so this works like congestion
+ * control in TCP: late calls lower the limit by a factor, and timely calls raise it by one per
+ * round trip. Latencies exclude the application's code. Times are in nanoseconds. Not thread-safe.
+ */
+final class CongestionLimit {
+  static final int MIN = 4;
+
+  /** The time that a call may spend in the ring's queues: beyond it, messages are repeated. */
+  private static final long MAX_DELAY = 400_000_000;
+
+  /** The shares of late calls above which the ring is congested, and below which it has room. */
+  private static final double CONGESTED = 0.1;
+
+  private static final double RECOVERED = 0.01;
+  private static final int WEIGHT = 32;
+
+  /** It has no effect at {@link WindowSize#MIN}. */
+  private double limit = WindowSize.MIN;
+
+  /** The latency that less concurrency does not remove, such as that of a slow disk. */
+  private long base;
+
+  private long fastest = Long.MAX_VALUE;
+  private double lateShare;
+  private long succeededAt;
+
+  /** The time of the latest end or probe. */
+  private long activeAt;
+
+  CongestionLimit(long now) {
+    succeededAt = now;
+    activeAt = now;
+  }
+
+  boolean isInForce() {
+    return limit < WindowSize.MIN;
+  }
+
+  boolean isReached(int running) {
+    return isInForce() && running >= (int) limit;
+  }
+
+  /**
+   * Records the end of a call. A failure counts only if it is late and nothing has succeeded
+   * meanwhile, because one range without a leader is no congestion.
+   *
+   * @param concurrency the number of calls in progress at its start
+   */
+  void end(int concurrency, long took, boolean isOk, long now) {
+    activeAt = now;
+    if (isOk) {
+      succeededAt = now;
+      base = Math.min(base, took);
+      fastest = Math.min(fastest, took);
+    }
+    boolean isLate = took - base > MAX_DELAY;
+    if (!isOk && !(isLate && now - succeededAt >= took)) {
+      return;
+    }
+    lateShare += ((isLate ? 1 : 0) - lateShare) / WEIGHT;
+    double fitting = fitting(concurrency, took - base);
+    if (!isLate) {
+      double step = lateShare < RECOVERED ? 1 : lateShare < 3 * CONGESTED ? 1 / limit : 0;
+      double raised = Math.min(fitting, limit + step);
+      limit = Math.min(WindowSize.MIN, Math.max(limit, raised));
+    } else if (isOk && concurrency <= MIN && limit < MIN + 1) {
+      base += (took - base) / MIN;
+      lateShare /= 2;
+    } else if (lateShare > CONGESTED) {
+      limit = Math.max(MIN, Math.min(limit, fitting));
+    }
+  }
+
+  /** Returns the size up to which the window may grow, judged by one success. */
+  double room(int concurrency, long took) {
+    return fitting(concurrency, took - Math.max(base, fastest));
+  }
+
+  /** By Little's law, the delay is proportional to the concurrency. */
+  private static double fitting(int concurrency, long delay) {
+    return 0.9 * concurrency * MAX_DELAY / Math.max(1, delay);
+  }
+
+  /** Makes room for one more call if all seem stuck. Called while calls wait. */
+  void probe(int running, long now) {
+    if (isReached(running) && running <= limit && now - activeAt > base + MAX_DELAY) {
+      activeAt = now;
+      limit++;
+    }
+  }
+}
