@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.CacheStatus;
 import io.kringle.Kringle;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -150,6 +152,31 @@ final class TransactionalCachingTest {
           assertThat(cachedForOthers()).isEqualTo(10);
         });
     assertThat(cached()).isEqualTo(10);
+  }
+
+  @Test
+  void changingAKeyOrAValueAfterItsWriteDoesNotChangeTheCache() {
+    commit(
+        () -> {
+          List<String> key = new ArrayList<>(List.of("key"));
+          List<String> value = new ArrayList<>(List.of("public"));
+          stock.put(key, value);
+          stock.evict("k");
+          stock.putIfAbsent("k", value);
+          value.add("secret");
+          key.add("changed");
+          stock.get("k", () -> value).add("read");
+          assertThat(stock.get("k").get()).isEqualTo(List.of("public"));
+        });
+    assertThat(stock.get("k").get()).isEqualTo(List.of("public"));
+    assertThat(stock.get(new ArrayList<>(List.of("key"))).get()).isEqualTo(List.of("public"));
+  }
+
+  @Test
+  void aPutOfAValueThatCannotBeCachedEvictsTheOldValue() {
+    stock.put("k", 10);
+    commit(() -> stock.put("k", new Object[] {1}));
+    assertThat(cached()).isNull();
   }
 
   @Test

@@ -56,17 +56,15 @@ public final class KringleCacheManager implements CacheManager {
   private Cache create(String name) {
     AllowedTypes types =
         new AllowedTypes(properties.allowedPackages(), () -> methods.typesOf(name), classes);
-    CacheOptions options =
-        properties
-            .optionsOf(name)
-            .withCodec(new CacheValues(mapper, types, value -> methods.canReturn(name, value)));
+    CacheValues values = new CacheValues(mapper, types, value -> methods.canReturn(name, value));
+    CacheOptions options = properties.optionsOf(name).withCodec(values);
     Failures failures = new Failures(name, properties.throwFailures(), outageEndNanos);
     RingCache cache =
         new RingCache(
             name, ring.cache(properties.nameInRing(name), Cached.class, options), types, failures);
     meters.ifPresent(registry -> new CacheMeters(cache, ring, failures).bindTo(registry));
     return HAS_TRANSACTIONS && properties.transactionAware()
-        ? new TransactionAwareCache(cache)
+        ? new TransactionAwareCache(cache, values, failures)
         : cache;
   }
 

@@ -1,39 +1,39 @@
 package io.kringle.spring.cache;
 
-import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.Cache;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The changes of one Spring transaction to one cache. Confined to the transaction's thread. */
+/**
+ * The changes of one Spring transaction to one cache. Holds the text of each key and a copy of each
+ * value, because the caller may go on to change them. Confined to the transaction's thread.
+ */
 final class PendingChanges implements TransactionSynchronization {
   /** Beyond this, the changes are forgotten and the cache is cleared, which is always safe. */
   private static final int MAX_KEYS = 10_000;
 
-  /** A null value evicts. */
-  private record Change(Object key, @Nullable Cached value) {}
+  private final RingCache shared;
 
-  private final Cache shared;
-
-  /** By the text of the key. Applied after the commit, and after the clearing. */
-  private final Map<String, Change> changes = new LinkedHashMap<>();
+  /** An empty value evicts. Applied after the commit, and after the clearing. */
+  private final Map<String, Optional<Cached>> changes = new LinkedHashMap<>();
 
   /** The keys whose shared entries may hold uncommitted data. */
-  private final Map<String, Object> loaded = new HashMap<>();
+  private final Set<String> loaded = new HashSet<>();
 
   private boolean clears;
   private boolean hasOverflowed;
 
-  private PendingChanges(Cache shared) {
+  private PendingChanges(RingCache shared) {
     this.shared = shared;
   }
 
   /** Returns null unless the thread is in a transaction that may write. */
-  static @Nullable PendingChanges ofCurrentTransaction(Cache shared) {
+  static @Nullable PendingChanges ofCurrentTransaction(RingCache shared) {
     if (!TransactionSynchronizationManager.isSynchronizationActive()
         || !TransactionSynchronizationManager.isActualTransactionActive()
         || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
@@ -57,22 +57,21 @@ final class PendingChanges implements TransactionSynchronization {
   }
 
   @Nullable Cached valueOf(Object key) {
-    Change change = changes.get(CacheKeys.of(key));
-    return change == null ? null : change.value();
+    return changes.getOrDefault(CacheKeys.of(key), Optional.empty()).orElse(null);
   }
 
-  void put(Object key, Cached value) {
-    add(new Change(key, value));
+  void put(Object key, Cached copy) {
+    add(key, Optional.of(copy));
   }
 
   void evict(Object key) {
-    add(new Change(key, null));
+    add(key, Optional.empty());
   }
 
-  private void add(Change change) {
-    String text = CacheKeys.of(change.key());
+  private void add(Object key, Optional<Cached> value) {
+    String text = CacheKeys.of(key);
     if (!hasOverflowed) {
-      changes.put(text, change);
+      changes.put(text, value);
       limit();
     }
   }
@@ -83,7 +82,7 @@ final class PendingChanges implements TransactionSynchronization {
   }
 
   void evictUnlessCommitted(Object key) {
-    loaded.put(CacheKeys.of(key), key);
+    loaded.add(CacheKeys.of(key));
     limit();
   }
 
@@ -101,8 +100,8 @@ final class PendingChanges implements TransactionSynchronization {
   }
 
   private void distrustValues() {
-    changes.replaceAll((text, change) -> new Change(change.key(), null));
-    loaded.forEach((text, key) -> changes.put(text, new Change(key, null)));
+    changes.replaceAll((text, change) -> Optional.empty());
+    loaded.forEach(text -> changes.put(text, Optional.empty()));
   }
 
   /**
@@ -132,13 +131,12 @@ final class PendingChanges implements TransactionSynchronization {
       clears = false;
       hasOverflowed = false;
     }
-    for (Iterator<Change> rest = changes.values().iterator(); rest.hasNext(); rest.remove()) {
-      Change change = rest.next();
-      if (change.value() == null) {
-        shared.evict(change.key());
-      } else {
-        shared.put(change.key(), change.value().get());
-      }
+    for (var rest = changes.entrySet().iterator(); rest.hasNext(); rest.remove()) {
+      Map.Entry<String, Optional<Cached>> change = rest.next();
+      String text = change.getKey();
+      change
+          .getValue()
+          .ifPresentOrElse(value -> shared.putText(text, value), () -> shared.evictText(text));
     }
   }
 }

@@ -180,10 +180,13 @@ final class RingCache implements Cache {
 
   @Override
   public void put(Object key, @Nullable Object value) {
-    String text = CacheKeys.of(key);
+    putText(CacheKeys.of(key), new Cached(value));
+  }
+
+  void putText(String text, Cached value) {
     try {
       probe(text);
-      failures.watch(cache.put(text, new Cached(value))).await();
+      failures.watch(cache.put(text, value)).await();
     } catch (KringleException failure) {
       try {
         failures.await(cache.invalidate(text));
@@ -222,7 +225,11 @@ final class RingCache implements Cache {
 
   @Override
   public boolean evictIfPresent(Object key) {
-    return failures.watch(cache.invalidate(CacheKeys.of(key))).await();
+    return evictText(CacheKeys.of(key));
+  }
+
+  boolean evictText(String text) {
+    return failures.watch(cache.invalidate(text)).await();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.kringle.spring.cache;
 
+import io.kringle.KringleException;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -11,10 +13,14 @@ import org.springframework.cache.Cache;
  * transaction read its own changes, and undoes the loads of {@code sync = true}. Thread-safe.
  */
 final class TransactionAwareCache implements Cache {
-  private final Cache shared;
+  private final RingCache shared;
+  private final CacheValues values;
+  private final Failures failures;
 
-  TransactionAwareCache(Cache shared) {
+  TransactionAwareCache(RingCache shared, CacheValues values, Failures failures) {
     this.shared = shared;
+    this.values = values;
+    this.failures = failures;
   }
 
   @Override
@@ -30,7 +36,7 @@ final class TransactionAwareCache implements Cache {
   @Override
   public @Nullable ValueWrapper get(Object key) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
-    return pending != null && pending.covers(key) ? pending.valueOf(key) : shared.get(key);
+    return pending != null && pending.covers(key) ? copyOf(pending.valueOf(key)) : shared.get(key);
   }
 
   @Override
@@ -39,7 +45,7 @@ final class TransactionAwareCache implements Cache {
     if (pending == null || !pending.covers(key)) {
       return shared.get(key, type);
     }
-    return RingCache.valueAs(pending.valueOf(key), type);
+    return RingCache.valueAs(copyOf(pending.valueOf(key)), type);
   }
 
   @Override
@@ -56,7 +62,7 @@ final class TransactionAwareCache implements Cache {
             return loader.call();
           });
     }
-    Cached own = pending.valueOf(key);
+    Cached own = copyOf(pending.valueOf(key));
     return own == null ? RingCache.call(key, loader) : own.cast();
   }
 
@@ -64,7 +70,7 @@ final class TransactionAwareCache implements Cache {
   public @Nullable CompletableFuture<?> retrieve(Object key) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
     return pending != null && pending.covers(key)
-        ? CompletableFuture.completedFuture(pending.valueOf(key))
+        ? CompletableFuture.completedFuture(copyOf(pending.valueOf(key)))
         : shared.retrieve(key);
   }
 
@@ -79,7 +85,7 @@ final class TransactionAwareCache implements Cache {
       pending.evictUnlessCommitted(key);
       return shared.retrieve(key, loader);
     }
-    Cached own = pending.valueOf(key);
+    Cached own = copyOf(pending.valueOf(key));
     return own == null ? loader.get() : CompletableFuture.completedFuture(own.cast());
   }
 
@@ -89,7 +95,7 @@ final class TransactionAwareCache implements Cache {
     if (pending == null) {
       shared.put(key, value);
     } else {
-      pending.put(key, new Cached(value));
+      defer(pending, key, value);
     }
   }
 
@@ -97,9 +103,9 @@ final class TransactionAwareCache implements Cache {
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
     if (pending != null && pending.covers(key)) {
-      Cached own = pending.valueOf(key);
+      Cached own = copyOf(pending.valueOf(key));
       if (own == null) {
-        pending.put(key, new Cached(value));
+        defer(pending, key, value);
       }
       return own;
     }
@@ -108,6 +114,31 @@ final class TransactionAwareCache implements Cache {
       pending.evictUnlessCommitted(key);
     }
     return present;
+  }
+
+  /** As outside a transaction, a value that cannot be cached evicts the old one. */
+  private void defer(PendingChanges pending, Object key, @Nullable Object value) {
+    pending.evict(key);
+    Cached copy = copyOf(new Cached(value));
+    if (copy != null) {
+      pending.put(key, copy);
+    }
+  }
+
+  /** Returns null if there is no value, or if it cannot be cached. */
+  // Justification for the broad catch: serializing runs the application's code.
+  @SuppressWarnings("IllegalCatch")
+  private @Nullable Cached copyOf(@Nullable Cached value) {
+    try {
+      return value == null ? null : values.decode(values.encode(value, Cached.class), Cached.class);
+    } catch (IOException | RuntimeException invalid) {
+      failures.tolerate(
+          new KringleException(
+              KringleException.Kind.INVALID,
+              "cannot serialize a value of the cache " + getName() + ": " + invalid.getMessage(),
+              invalid));
+      return null;
+    }
   }
 
   @Override
