@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.validation.ValidationAutoConfigura
 import org.springframework.boot.autoconfigure.web.servlet.DispatcherServletAutoConfiguration;
 import org.springframework.boot.autoconfigure.web.servlet.ServletWebServerFactoryAutoConfiguration;
 import org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguration;
+import org.springframework.boot.autoconfigure.web.servlet.error.ErrorMvcAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
@@ -49,6 +50,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
   ServletWebServerFactoryAutoConfiguration.class,
   DispatcherServletAutoConfiguration.class,
   WebMvcAutoConfiguration.class,
+  ErrorMvcAutoConfiguration.class,
   ValidationAutoConfiguration.class,
   SecurityAutoConfiguration.class,
   SecurityFilterAutoConfiguration.class
@@ -187,6 +189,15 @@ class SessionFlowsApplication {
     @ResponseBody
     String renew(HttpServletRequest request) {
       return "changed " + !request.getSession().getId().equals(request.changeSessionId());
+    }
+
+    @GetMapping({"/renew/large", "/renew/unserializable"})
+    @ResponseBody
+    String renewAndStore(HttpServletRequest request, HttpSession session) {
+      request.changeSessionId();
+      session.setAttribute(
+          "invalid", request.getRequestURI().endsWith("large") ? new byte[1 << 20] : new Object());
+      return "stored";
     }
 
     @GetMapping("/end")

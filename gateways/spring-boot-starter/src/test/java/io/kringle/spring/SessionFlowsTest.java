@@ -93,6 +93,16 @@ final class SessionFlowsTest {
   }
 
   @Test
+  void aRejectedAttributeAfterAChangeOfTheIdLeavesTheSessionAsItWas() {
+    Site site = new Site(shared);
+    site.new Browser().get("/cart", "/renew/large", "/cart", "/renew/unserializable", "/cart");
+
+    assertThat(site.responses)
+        .map(response -> response.startsWith("500") ? "500" : response)
+        .containsExactly("200 x", "500", "200 xx", "500", "200 xxx");
+  }
+
+  @Test
   void aSessionScopedBeanKeepsItsState() {
     assertThat(compare(site -> site.new Browser().get("/visits", "/visits", "/end", "/visits")))
         .containsSubsequence("200 visit 2", "200 visit 1");

@@ -1,5 +1,6 @@
 package io.kringle.spring.session;
 
+import io.kringle.KringleException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -77,7 +78,7 @@ public final class KringleSession implements Session {
    * Changes the id in the store at once, and blocks for that. If the change waited for the next
    * save, invalidating the session before then would leave the old id valid.
    *
-   * @throws io.kringle.KringleException if the store fails; the session may then have ended
+   * @throws KringleException if the store fails; the session may then have ended
    */
   @Override
   public String changeSessionId() {
@@ -138,12 +139,23 @@ public final class KringleSession implements Session {
     return locked(() -> state.accessed());
   }
 
+  /**
+   * Records an access. If less than half of the timeout is left, writes it at once and blocks for
+   * that, because the session could otherwise expire before the request saves it.
+   *
+   * @throws KringleException if the store fails
+   */
   @Override
   public void setLastAccessedTime(Instant time) {
     write(
         () -> {
+          boolean isUrgent = !isNew && state.expiresSoonAfter(time);
+          if (isUrgent) {
+            records.update(
+                id, new Changes(time, Optional.empty(), Map.of(), Optional.empty())::applyTo);
+          }
           state = state.withTimes(time, state.timeout());
-          isAccessChanged = true;
+          isAccessChanged = !isUrgent;
         });
   }
 
@@ -170,31 +182,55 @@ public final class KringleSession implements Session {
   boolean save() {
     return locked(
         () -> {
-          Map<String, Optional<byte[]>> changed = changedAttributes();
-          Changes changes =
-              new Changes(
-                  state.accessed(),
-                  isTimeoutChanged ? Optional.of(state.timeout()) : Optional.empty(),
-                  changed,
-                  changed.keySet().stream().anyMatch(PRINCIPAL_ATTRIBUTES::contains)
-                      ? Optional.of(
-                          Objects.requireNonNullElse(PRINCIPALS.resolveIndexValueFor(this), ""))
-                      : Optional.empty());
-          boolean creates = isNew;
-          if (creates) {
-            records.create(id, changes.applyTo(state));
-          } else if (isAccessChanged || isTimeoutChanged || !changed.isEmpty()) {
-            records.update(id, changes::applyTo);
+          try {
+            return writeChanges();
+          } catch (IllegalArgumentException invalid) {
+            discardAttributeChanges();
+            throw invalid;
+          } catch (KringleException failure) {
+            if (failure.kind() == KringleException.Kind.TOO_LARGE) {
+              discardAttributeChanges();
+            }
+            throw failure;
           }
-          // Spring saves a session several times in one request.
-          changed.forEach(
-              (name, bytes) -> snapshots.compute(name, (same, old) -> bytes.orElse(null)));
-          changedNames.clear();
-          isNew = false;
-          isAccessChanged = false;
-          isTimeoutChanged = false;
-          return creates;
         });
+  }
+
+  /**
+   * Lets the save for the error page succeed. Spring sends the cookie only after a save, so the
+   * user would otherwise lose a session whose id this request has changed.
+   */
+  private void discardAttributeChanges() {
+    if (!isNew) {
+      values.clear();
+      snapshots.clear();
+      changedNames.clear();
+    }
+  }
+
+  private boolean writeChanges() {
+    Map<String, Optional<byte[]>> changed = changedAttributes();
+    Changes changes =
+        new Changes(
+            state.accessed(),
+            isTimeoutChanged ? Optional.of(state.timeout()) : Optional.empty(),
+            changed,
+            changed.keySet().stream().anyMatch(PRINCIPAL_ATTRIBUTES::contains)
+                ? Optional.of(Objects.requireNonNullElse(PRINCIPALS.resolveIndexValueFor(this), ""))
+                : Optional.empty());
+    boolean creates = isNew;
+    if (creates) {
+      records.create(id, changes.applyTo(state));
+    } else if (isAccessChanged || isTimeoutChanged || !changed.isEmpty()) {
+      records.update(id, changes::applyTo);
+    }
+    // Spring saves a session several times in one request.
+    changed.forEach((name, bytes) -> snapshots.compute(name, (same, old) -> bytes.orElse(null)));
+    changedNames.clear();
+    isNew = false;
+    isAccessChanged = false;
+    isTimeoutChanged = false;
+    return creates;
   }
 
   private Map<String, Optional<byte[]>> changedAttributes() {

@@ -30,8 +30,8 @@ public final class KringleSessionRepository
    * Creates a repository.
    *
    * @param namespace repositories with the same namespace share their sessions
-   * @param timeout how long a new session lasts without a request, up to 100 years; negative for
-   *     ever
+   * @param timeout how long a new session lasts without a request, up to 100 years; zero or
+   *     negative for ever
    * @param allowedPackages the packages, with their subpackages, whose classes may be in a session,
    *     in addition to the value classes of the JDK and of Spring's web and security modules
    * @param loader loads the classes of attributes
@@ -67,7 +67,8 @@ public final class KringleSessionRepository
    * @throws IllegalArgumentException if an attribute is not serializable or its class is not
    *     allowed
    * @throws KringleException of the kind {@code TOO_LARGE} if the session exceeds {@code
-   *     kringle.store.max-value}. As with an invalid attribute, nothing was written
+   *     kringle.store.max-value}. As with an invalid attribute, nothing was written, and the copy
+   *     of a stored session has discarded its changes to attributes
    */
   @Override
   public void save(KringleSession session) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The value of a session's record. Attributes stay serialized, so that an instance preserves those
  * that it cannot read. The id is a secret, and is not part of the value.
  *
- * @param timeout negative if the session never expires
+ * @param timeout zero or negative if the session never expires
  * @param principal the name of the user; empty if nobody has logged in
  * @param indexedUntil the {@link PrincipalIndex} lists the session at least until then
  */
@@ -27,7 +27,7 @@ record StoredSession(
     String principal,
     Instant indexedUntil) {
   private static final int FORMAT = 1;
-  private static final Duration MIN_TIME_TO_LIVE = Duration.ofMillis(1);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
 
   StoredSession {
@@ -35,6 +35,8 @@ record StoredSession(
       timeout = Duration.ofSeconds(-1);
     } else if (timeout.compareTo(MAX_TIMEOUT) > 0) {
       timeout = MAX_TIMEOUT;
+    } else if (!timeout.isZero() && timeout.compareTo(MIN_TIMEOUT) < 0) {
+      timeout = MIN_TIMEOUT;
     }
     attributes = Map.copyOf(attributes);
   }
@@ -66,13 +68,16 @@ record StoredSession(
   }
 
   boolean isExpired() {
-    return !timeout.isNegative() && !Instant.now().isBefore(accessed.plus(timeout));
+    return timeToLive().filter(time -> !Instant.now().isBefore(accessed.plus(time))).isPresent();
+  }
+
+  /** Returns whether less than half of the timeout is left at the given time. */
+  boolean expiresSoonAfter(Instant time) {
+    return timeToLive().filter(all -> time.isAfter(accessed.plus(all.dividedBy(2)))).isPresent();
   }
 
   Optional<Duration> timeToLive() {
-    return timeout.isNegative()
-        ? Optional.empty()
-        : Optional.of(timeout.compareTo(MIN_TIME_TO_LIVE) < 0 ? MIN_TIME_TO_LIVE : timeout);
+    return timeout.isNegative() || timeout.isZero() ? Optional.empty() : Optional.of(timeout);
   }
 
   byte[] encode() {

@@ -90,7 +90,9 @@ final class KringleSessionRepositoryTest {
     String switched = loginAs("ada");
     set(find(switched), KringleSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ada/2");
     sessions.deleteById(loginAs("ada"));
-    setTimeout(loginAs("ada"), Duration.ZERO);
+    String expired = loginAs("ada");
+    setTimeout(expired, Duration.ofMillis(1));
+    await().until(() -> sessions.findById(expired) == null);
 
     assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(moved);
     assertThat(sessions.findByPrincipalName("ada/2")).containsOnlyKeys(switched);
@@ -197,8 +199,37 @@ final class KringleSessionRepositoryTest {
     setTimeout(id, Duration.ofSeconds(-1));
     assertThat(onlyRecord().timeToLive()).isEmpty();
 
-    setTimeout(id, Duration.ZERO);
+    setTimeout(id, Duration.ofNanos(1));
     await().until(() -> records().isEmpty());
+  }
+
+  @Test
+  void aSessionWithATimeoutOfZeroNeverExpires() {
+    String id = login();
+    setTimeout(id, Duration.ZERO);
+
+    assertThat(sessions.findById(id)).isNotNull();
+    assertThat(onlyRecord().timeToLive()).isEmpty();
+  }
+
+  @Test
+  void aRequestRenewsASessionAtItsStartOnlyIfLittleTimeIsLeft() {
+    KringleSession idle = sessions.createSession();
+    idle.setLastAccessedTime(Instant.now().minus(Duration.ofMinutes(45)));
+    sessions.save(idle);
+    Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+
+    find(idle.getId()).setLastAccessedTime(start);
+    assertThat(find(idle.getId()).getLastAccessedTime()).isEqualTo(start);
+
+    long version = onlyRecord().version();
+    KringleSession next = find(idle.getId());
+    next.setLastAccessedTime(start.plusSeconds(1));
+    assertThat(onlyRecord().version()).isEqualTo(version);
+
+    sessions.deleteById(idle.getId());
+    next.setLastAccessedTime(start.plus(Duration.ofMinutes(45)));
+    assertThat(records()).isEmpty();
   }
 
   @Test
