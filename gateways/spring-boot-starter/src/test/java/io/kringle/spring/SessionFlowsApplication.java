@@ -1,7 +1,9 @@
 package io.kringle.spring;
 
 import jakarta.annotation.PreDestroy;
+import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionListener;
@@ -198,6 +200,17 @@ class SessionFlowsApplication {
       session.setAttribute(
           "invalid", request.getRequestURI().endsWith("large") ? new byte[1 << 20] : new Object());
       return "stored";
+    }
+
+    @GetMapping("/async")
+    void fillCartLater(HttpServletRequest request, HttpServletResponse response) {
+      HttpSession session = request.getSession();
+      AsyncContext async = request.startAsync(request, response);
+      async.start(
+          () -> {
+            session.setAttribute("cart", new AtomicInteger(3));
+            async.dispatch("/visits");
+          });
     }
 
     @GetMapping("/end")

@@ -103,6 +103,12 @@ final class SessionFlowsTest {
   }
 
   @Test
+  void anAsynchronousRequestThatEndsWithADispatchKeepsItsChanges() {
+    assertThat(compare(site -> site.new Browser().get("/cart", "/async", "/cart")))
+        .endsWith("200 xxxx");
+  }
+
+  @Test
   void aSessionScopedBeanKeepsItsState() {
     assertThat(compare(site -> site.new Browser().get("/visits", "/visits", "/end", "/visits")))
         .containsSubsequence("200 visit 2", "200 visit 1");
