@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Loads {
 
+  /** The failure of a call that was cancelled before its load began. */
+  public static final Failure CANCELLED =
+      Failure.of(Failure.Kind.CLOSED, "the call was cancelled before its loader began");
+
   private static final Duration RENEW_INTERVAL = KringleCache.TAKEOVER_DELAY.dividedBy(5);
 
   private final World world;
@@ -54,6 +58,9 @@ public final class Loads {
      * empty if it cannot be sent.
      */
     void load(Consumer<Result<Optional<Bytes>>> done);
+
+    /** Whether the caller has stopped waiting, so that no further load may begin. */
+    boolean isCancelled();
 
     /** Whether the call is made by another loader, whose thread may be waiting for it. */
     boolean isNested();
@@ -166,6 +173,9 @@ public final class Loads {
     }
 
     private void onLease(long token) {
+      List.copyOf(callers).stream()
+          .filter(caller -> caller.loader.isCancelled())
+          .forEach(caller -> complete(caller, Result.failed(CANCELLED)));
       if (callers.isEmpty()) {
         release(token);
         return;

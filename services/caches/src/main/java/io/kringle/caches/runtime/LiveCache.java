@@ -154,9 +154,7 @@ final class LiveCache<T> implements KringleCache<T> {
   }
 
   Bytes encode(T value) {
-    byte[] bytes = type.write(value);
-    // The caller may change its array afterwards.
-    return Bytes.of(value instanceof byte[] ? bytes.clone() : bytes);
+    return Bytes.of(type.write(value));
   }
 
   @Override
@@ -181,9 +179,12 @@ final class LiveCache<T> implements KringleCache<T> {
         text,
         key -> {
           LoadingCall<T> call = new LoadingCall<>(this, key, loader);
-          return read(key)
-              .onLoop()
-              .thenCompose(value -> value.map(this::completed).orElseGet(call::start));
+          KringleFuture<T> result =
+              read(key)
+                  .onLoop()
+                  .thenCompose(value -> value.map(this::completed).orElseGet(call::start));
+          calls.whenCancelled(result, call::cancel);
+          return result;
         });
   }
 

@@ -46,6 +46,8 @@ final class LoadingCall<T> {
   /** Whether the call has failed, so that a loader that still waits for a thread is skipped. */
   private volatile boolean hasEnded;
 
+  private volatile boolean isCancelled;
+
   /** The size of the latest value, while it counts as pending. Guarded by this object. */
   private int heldBytes;
 
@@ -71,6 +73,11 @@ final class LoadingCall<T> {
     } catch (Exception thrown) {
       return CompletableFuture.failedFuture(thrown);
     }
+  }
+
+  /** Keeps the loader from beginning. A load that has begun still serves the other callers. */
+  void cancel() {
+    isCancelled = true;
   }
 
   KringleFuture<T> start() {
@@ -139,6 +146,11 @@ final class LoadingCall<T> {
     }
 
     @Override
+    public boolean isCancelled() {
+      return isCancelled;
+    }
+
+    @Override
     public boolean isNested() {
       return !outer.isEmpty();
     }
@@ -158,6 +170,11 @@ final class LoadingCall<T> {
 
   private void run(Consumer<Result<Optional<Bytes>>> done) {
     if (hasEnded) {
+      return;
+    }
+    if (isCancelled) {
+      // The load has waited for a thread. Its failure passes the key on to the next caller.
+      done.accept(Result.failed(Loads.CANCELLED));
       return;
     }
     cache.counters.loads.increment();

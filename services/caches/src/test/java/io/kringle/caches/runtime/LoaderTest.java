@@ -58,6 +58,21 @@ final class LoaderTest extends CacheRing {
     assertThat(get(cache(1).get("apple"))).contains("5");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCancelledCallerDoesNotLoadAndTheNextCallerDoes(int node) {
+    var unused = call(cache(0));
+    call(cache(node)).cancel(false);
+    CompletableFuture<String> patient =
+        cache(node).get("apple", key -> "patient").toCompletableFuture();
+    run(2);
+    loads.get(0).completeExceptionally(new IllegalStateException("the database is down"));
+    run(2);
+
+    assertThat(loads).hasSize(1);
+    assertThat(patient).isCompletedWithValue("patient");
+  }
+
   @Test
   void aValueWithoutRoomStillReachesTheWaitingNodes() {
     List<CompletableFuture<String>> callers =
