@@ -22,6 +22,8 @@ import com.fasterxml.jackson.databind.util.StdDateFormat;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +59,7 @@ public final class DefaultMapper {
     ObjectMapper mapper =
         new Copy(original)
             .registerModules(new IsoTimes(), new Jdk8Module())
-            .registerModules(BuilderTracking.module(), untypedNumbers())
+            .registerModules(BuilderTracking.module(), untypedNumbers(), orderedSets())
             .setDateFormat(new StdDateFormat())
             .setDefaultPropertyInclusion(JsonInclude.Value.empty())
             .disable(SerializationFeature.INDENT_OUTPUT)
@@ -120,6 +122,12 @@ public final class DefaultMapper {
     public void setupModule(SetupContext context) {
       new JavaTimeModule().setupModule(context);
     }
+  }
+
+  /** Jackson would choose a {@code HashSet}, which loses the order of the elements. */
+  private static SimpleModule orderedSets() {
+    return new SimpleModule("kringle-ordered-sets")
+        .addAbstractTypeMapping(Set.class, LinkedHashSet.class);
   }
 
   @SuppressWarnings("unchecked") // Justification: Jackson declares Object for its Number reader.

@@ -12,8 +12,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.kringle.common.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,17 @@ final class JsonCodecTest {
   void aRecordIsWrittenAndReadBack() {
     Person person = new Person("Ada", 36, new Address("St James's Square", "London"), List.of());
     assertThat(people.read(people.write(person))).isEqualTo(person);
+  }
+
+  record Top(Set<String> names) {}
+
+  @Test
+  void aSetKeepsItsOrderAlsoWithTheMapperOfAnApplication() {
+    Top top = new Top(new LinkedHashSet<>(List.of("zoe", "bob", "ann")));
+    for (JsonFormat format : List.of(JsonFormat.DEFAULT, JsonFormat.adopting(PLAIN))) {
+      JsonCodec<Top> codec = new JsonCodec<>(Top.class, format);
+      assertThat(codec.read(codec.write(top)).names()).containsExactly("zoe", "bob", "ann");
+    }
   }
 
   @Test
