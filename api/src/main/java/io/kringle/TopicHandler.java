@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The callback of a subscriber or of a group member. Its methods are called sequentially. They may
  * block, unless the handler was registered through {@link KringleTopics#onLoop}. Exceptions are
- * logged.
+ * logged. A group then retries the message; a subscription, even a durable one, skips it.
  */
 @FunctionalInterface
 public interface TopicHandler {
