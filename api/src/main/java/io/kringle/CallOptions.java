@@ -35,6 +35,7 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
       throw new IllegalArgumentException(
           "idempotencyKey must have 1 to " + MAX_KEY_LENGTH + " characters");
     }
+    idempotencyKey.ifPresent(key -> Names.checkEncodable("idempotencyKey", key));
   }
 
   /** Returns options with the given timeout, priority 1 and no idempotency key. */

@@ -23,7 +23,7 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>A key is 1 to 1 024 bytes of UTF-8. A value is at most {@code kringle.store.max-value} bytes
- * (default: 900 KiB). Arrays must not be modified after they have been passed to the store.
+ * (default: 900 KiB). The store copies the arrays that are passed to it.
  *
  * <p>All methods are thread-safe and return immediately. A stage completes exactly once, on the
  * thread described in {@link Kringle}, and within {@code kringle.store.timeout} unless its method

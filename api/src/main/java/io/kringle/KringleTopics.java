@@ -109,8 +109,8 @@ public interface KringleTopics {
    * <p>The topic remembers the keys of its last 1 024 messages, as long as it retains those
    * messages.
    *
-   * @param key the deduplication key, 1 to 256 characters; otherwise the stage fails with {@code
-   *     INVALID}
+   * @param key the deduplication key, 1 to 256 characters without an unpaired surrogate; otherwise
+   *     the stage fails with {@code INVALID}
    * @param payload the content, which is not compared with that of the earlier message
    * @return the result for the message with this key, whether new or earlier
    */

@@ -53,13 +53,32 @@ public final class Names {
         bytes += 4;
         i++;
       } else {
-        return Optional.of(
-            "has an unpaired surrogate, U+%04X, at index %d".formatted((int) next, i));
+        return Optional.of(unpaired(text, i));
       }
     }
     return bytes > MAX_BYTES
         ? Optional.of("has more than " + MAX_BYTES + " bytes of UTF-8")
         : Optional.empty();
+  }
+
+  /**
+   * Validates an identifier that has its own limit of length, such as an idempotency key.
+   *
+   * @param subject what the error message calls the text
+   * @throws IllegalArgumentException if the text has an unpaired surrogate
+   */
+  public static void checkEncodable(String subject, String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (isPair(text, i)) {
+        i++;
+      } else if (Character.isSurrogate(text.charAt(i))) {
+        throw new IllegalArgumentException(subject + " " + unpaired(text, i));
+      }
+    }
+  }
+
+  private static String unpaired(String text, int at) {
+    return "has an unpaired surrogate, U+%04X, at index %d".formatted((int) text.charAt(at), at);
   }
 
   private static boolean isPair(String text, int at) {

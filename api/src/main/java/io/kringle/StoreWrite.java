@@ -7,7 +7,7 @@ import java.util.Optional;
  * A put or a delete in a {@link KringleStore#writeAll} batch, or in a {@link KringleStore#commit}.
  *
  * @param key the key
- * @param value the new value; empty to delete the current value. The array must not be modified
+ * @param value the new value; empty to delete the current value
  * @param condition the precondition on the key; if it does not hold, nothing is written
  * @param timeToLive from 1 ms to 100 years; empty for no expiry
  * @param contentType 1 to 255 characters without control characters; empty for none

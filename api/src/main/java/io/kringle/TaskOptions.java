@@ -82,6 +82,7 @@ public record TaskOptions(
     checkKey("lane", lane);
     Objects.requireNonNull(retryPolicy, "the retry policy is null");
     require(tenant.length() <= MAX_NAME, "tenant must have at most " + MAX_NAME + " characters");
+    Names.checkEncodable("tenant", tenant);
     require(
         priority >= 0 && priority <= LOWEST_PRIORITY,
         "priority must be between 0 and 3, was " + priority);
@@ -94,6 +95,7 @@ public record TaskOptions(
     require(
         given.filter(key -> key.isEmpty() || key.length() > MAX_NAME).isEmpty(),
         name + " must have 1 to " + MAX_NAME + " characters");
+    given.ifPresent(key -> Names.checkEncodable(name, key));
   }
 
   static void check(String name, Duration time, Duration min) {

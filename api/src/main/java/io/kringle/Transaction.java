@@ -51,7 +51,7 @@ public interface Transaction {
   /** Reads several keys concurrently, and returns their entries in the same order. */
   List<StoreEntry> getAll(List<String> keys);
 
-  /** Writes a value without expiry and content type. The array must not be modified afterwards. */
+  /** Writes a value without expiry and content type. */
   void put(String key, byte[] value);
 
   /** Writes text as UTF-8, without expiry and content type. */

@@ -19,6 +19,7 @@ import io.kringle.Update;
 import io.kringle.UpdateResult;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
+import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.Original;
@@ -149,14 +150,19 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .validating(
             () ->
                 store.put(
-                    storeKey(key), type.write(value), condition, timeToLive, type.contentType()));
+                    storeKey(key),
+                    Bytes.of(type.write(value)),
+                    condition,
+                    timeToLive,
+                    type.contentType()));
   }
 
   @Override
   public KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, ? extends V> values) {
     return store
         .calls()
-        .validating(() -> store.writeAll(values.entrySet().stream().map(this::write).toList()))
+        .validating(
+            () -> store.writeAll(values.entrySet().stream().map(this::write).toList(), Bytes::of))
         .onLoop()
         .thenApply(results -> results(results, Function.identity()));
   }

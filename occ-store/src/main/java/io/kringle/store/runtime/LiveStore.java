@@ -234,9 +234,16 @@ record LiveStore(
 
   @Override
   public KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
+    return writeAll(writes, Arguments::copy);
+  }
+
+  /** The function copies the arrays, unless a serializer has just made them. */
+  KringleFuture<List<KeyResult<WriteResult>>> writeAll(
+      List<StoreWrite> writes, Function<byte[], Bytes> take) {
     return calls.validating(
         () -> {
-          List<Write> asked = writes.stream().map(each -> write(each).guardedBy(token)).toList();
+          List<Write> asked =
+              writes.stream().map(each -> write(each, take).guardedBy(token)).toList();
           return calls
               .<List<Result<WriteOutcome>>>ask(
                   "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
@@ -253,11 +260,11 @@ record LiveStore(
     return result(write.key(), outcome, done -> result(done, write.value().isPresent()));
   }
 
-  private static Write write(StoreWrite write) {
+  private static Write write(StoreWrite write, Function<byte[], Bytes> take) {
     return new Write(
         Arguments.key(write.key()),
         write.condition(),
-        write.value().map(value -> Bytes.of(Arguments.bytes(value))),
+        write.value().map(take),
         write.timeToLive(),
         write.contentType());
   }
@@ -276,7 +283,7 @@ record LiveStore(
   public KringleFuture<UpdateResult<StoreEntry>> update(
       String key, Function<Optional<byte[]>, Update<byte[]>> change) {
     Objects.requireNonNull(change, "the change is null");
-    return updateEntry(key, current -> change.apply(current.value()));
+    return updateEntry(key, current -> change.apply(current.value()).map(byte[]::clone));
   }
 
   KringleFuture<UpdateResult<StoreEntry>> updateEntry(
@@ -322,7 +329,8 @@ record LiveStore(
       Map<String, WriteCondition> conditions, List<StoreWrite> writes, List<String> reads) {
     return calls.validating(
         () -> {
-          List<Write> guarded = writes.stream().map(each -> write(each).guardedBy(token)).toList();
+          List<Write> guarded =
+              writes.stream().map(each -> write(each, Arguments::copy).guardedBy(token)).toList();
           OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
           Optional<Failure> violation = body.violation();
           if (violation.isPresent()) {
@@ -441,15 +449,19 @@ record LiveStore(
       WriteCondition condition,
       Optional<Duration> timeToLive,
       Optional<String> contentType) {
+    return put(key, Arguments.copy(value), condition, timeToLive, contentType);
+  }
+
+  KringleFuture<WriteResult> put(
+      String key,
+      Bytes value,
+      WriteCondition condition,
+      Optional<Duration> timeToLive,
+      Optional<String> contentType) {
     return calls.validating(
         () -> {
           Write write =
-              new Write(
-                  Arguments.key(key),
-                  condition,
-                  Optional.of(Bytes.of(Arguments.bytes(value))),
-                  timeToLive,
-                  contentType);
+              new Write(Arguments.key(key), condition, Optional.of(value), timeToLive, contentType);
           return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
         });
   }

@@ -99,13 +99,15 @@ final class LiveTransaction implements Transaction {
 
   @Override
   public void put(String key, byte[] value) {
-    write(key, Update.set(value).withoutExpiry().withContentType(Optional.empty()), token);
+    write(key, Update.set(value.clone()).withoutExpiry().withContentType(Optional.empty()), token);
   }
 
   @Override
   public void put(String key, byte[] value, Duration timeToLive) {
     write(
-        key, Update.set(value).withTimeToLive(timeToLive).withContentType(Optional.empty()), token);
+        key,
+        Update.set(value.clone()).withTimeToLive(timeToLive).withContentType(Optional.empty()),
+        token);
   }
 
   @Override
@@ -115,7 +117,7 @@ final class LiveTransaction implements Transaction {
 
   @Override
   public void update(String key, Function<Optional<byte[]>, Update<byte[]>> change) {
-    write(key, change.apply(get(key).value()), token);
+    write(key, change.apply(get(key).value()).map(byte[]::clone), token);
   }
 
   @Override

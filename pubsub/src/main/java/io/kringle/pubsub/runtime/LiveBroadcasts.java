@@ -79,7 +79,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
   public KringleFuture<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
     return calls.validating(
         () -> {
-          Bytes bytes = Bytes.of(Arguments.bytes(payload));
+          Bytes bytes = Arguments.copy(payload);
           Arguments.timeout(timeout);
           long begun = calls.nanos();
           return calls.ask(
@@ -94,7 +94,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   @Override
   public KringleFuture<Integer> flood(byte[] payload, int hops) {
-    Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    Bytes bytes = Arguments.copy(payload);
     return calls.ask(
         "flood", (stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }

@@ -11,6 +11,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
@@ -189,6 +190,6 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   }
 
   private static Result<Bytes> verdict(Optional<byte[]> reply) {
-    return reply.map(bytes -> Result.ok(Bytes.of(bytes))).orElseGet(() -> refused("refused"));
+    return reply.map(bytes -> Result.ok(Arguments.copy(bytes))).orElseGet(() -> refused("refused"));
   }
 }

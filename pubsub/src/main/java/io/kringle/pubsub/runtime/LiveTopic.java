@@ -10,10 +10,12 @@ import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
+import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Implements {@link KringleTopic}: serializes and deserializes the messages of one topic. */
@@ -30,16 +32,18 @@ final class LiveTopic<M> implements KringleTopic<M> {
 
   @Override
   public KringleFuture<PublishResult> publish(M message) {
-    return topics.calls().validating(() -> topics.publish(name, write(message)));
+    return topics.calls().validating(() -> topics.publish(name, Optional.empty(), write(message)));
   }
 
   @Override
   public KringleFuture<PublishResult> publishOnce(String key, M message) {
-    return topics.calls().validating(() -> topics.publishOnce(name, key, write(message)));
+    return topics
+        .calls()
+        .validating(() -> topics.publish(name, Optional.of(Arguments.key(key)), write(message)));
   }
 
-  private byte[] write(M message) {
-    return messages.write(Objects.requireNonNull(message, "the message is null"));
+  private Bytes write(M message) {
+    return Bytes.of(messages.write(Objects.requireNonNull(message, "the message is null")));
   }
 
   @Override

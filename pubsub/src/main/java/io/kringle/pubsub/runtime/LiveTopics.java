@@ -89,18 +89,18 @@ record LiveTopics(
 
   @Override
   public KringleFuture<PublishResult> publish(String topic, byte[] payload) {
-    return publish(topic, Optional.empty(), payload);
+    return publish(topic, Optional.empty(), Arguments.copy(payload));
   }
 
   @Override
   public KringleFuture<PublishResult> publishOnce(String topic, String key, byte[] payload) {
-    return publish(topic, Optional.of(Arguments.key(key)), payload);
+    return calls.validating(
+        () -> publish(topic, Optional.of(Arguments.key(key)), Arguments.copy(payload)));
   }
 
-  private KringleFuture<PublishResult> publish(
-      String topic, Optional<String> once, byte[] payload) {
+  KringleFuture<PublishResult> publish(String topic, Optional<String> once, Bytes bytes) {
     Arguments.topic(topic);
-    Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    once.ifPresent(key -> Names.checkEncodable("the key of a message", key));
     return calls.ask(
         "publish",
         (stack, done) -> {
@@ -150,7 +150,7 @@ record LiveTopics(
   public KringleFuture<byte[]> anycast(String topic, byte[] payload, AnycastOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
-    Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    Bytes bytes = Arguments.copy(payload);
     long begun = calls.nanos();
     return calls
         .<Bytes>ask(
@@ -168,7 +168,7 @@ record LiveTopics(
       String topic, byte[] payload, int acceptors, AnycastOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
-    Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    Bytes bytes = Arguments.copy(payload);
     long begun = calls.nanos();
     return calls.ask(
         "manycast",

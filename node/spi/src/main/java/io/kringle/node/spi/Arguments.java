@@ -1,6 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.DurationText;
+import io.kringle.common.Bytes;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -22,8 +23,9 @@ public final class Arguments {
     return Objects.requireNonNull(topic, "the topic is null");
   }
 
-  public static byte[] bytes(byte[] bytes) {
-    return Objects.requireNonNull(bytes, "the value is null");
+  /** Copies an array of the application, which may change it while the call still waits. */
+  public static Bytes copy(byte[] bytes) {
+    return Bytes.of(Objects.requireNonNull(bytes, "the value is null").clone());
   }
 
   public static Duration timeout(Duration timeout) {

@@ -4,6 +4,7 @@ import io.kringle.CallContext;
 import io.kringle.CallOptions;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
+import io.kringle.Names;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.node.spi.Arguments;
@@ -97,7 +98,8 @@ record LiveService<Q, A>(
         .validating(
             () -> {
               byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
-              return services.call(Arguments.key(key), name, bytes, how, answers);
+              Names.checkEncodable("the key", Arguments.key(key));
+              return services.call(key, name, bytes, how, answers);
             });
   }
 }

@@ -105,7 +105,7 @@ record LiveServices(
           OutgoingCall.Target target =
               new OutgoingCall.Target(
                   Id.ofHex(id), Optional.empty(), Objects.requireNonNull(service), isMember);
-          Bytes payload = Bytes.of(Arguments.bytes(request));
+          Bytes payload = Arguments.copy(request);
           OutgoingCall.Options options =
               new OutgoingCall.Options(Arguments.timeout(timeout), Optional.empty(), 1);
           return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();

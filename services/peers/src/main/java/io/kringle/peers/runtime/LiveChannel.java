@@ -14,6 +14,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.peers.protocol.OutgoingChannel;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -46,11 +47,12 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
   }
 
   private KringleFuture<byte[]> submit(String name, byte[] payload, Operation operation) {
-    if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
+    if (Objects.requireNonNull(payload, "the value is null").length
+        > KringlePeers.MAX_MESSAGE_BYTES) {
       String reason = payload.length + " bytes exceed the maximum of 900 KiB; use a blob";
       return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
     }
-    Bytes copy = Bytes.of(payload.clone());
+    Bytes copy = Arguments.copy(payload);
     AtomicBoolean isCancelled = new AtomicBoolean();
     KringleFuture<byte[]> call =
         calls.ask(

@@ -11,12 +11,12 @@ import java.util.Optional;
 // Justification for the broad catches: a codec is application code, and may throw anything.
 @SuppressWarnings("IllegalCatch")
 record CodecPayload<T>(KringleCodec codec, Type type) implements PayloadType<T> {
-  /** Passes byte arrays through. */
+  /** Copies the arrays that it writes, because the application may reuse them. */
   static final KringleCodec BYTES =
       new KringleCodec() {
         @Override
         public byte[] encode(Object value, Type type) {
-          return (byte[]) value;
+          return ((byte[]) value).clone();
         }
 
         @Override

@@ -7,7 +7,7 @@ import java.util.Optional;
 public interface PayloadType<T> {
 
   /**
-   * Serializes a value.
+   * Serializes a value into a new array, which the caller need not copy.
    *
    * @throws IllegalArgumentException if the codec cannot serialize it, or if its JSON would not
    *     read back equal
