@@ -138,8 +138,7 @@ class OverloadedRingTest {
     Duration settled = ring.now();
     double goodput = goodput(4, load);
 
-    // A load follows a miss, and the cost of a miss whose load is rejected is lost.
-    assertThat(goodput).isGreaterThan((name.equals("cache_load") ? 0.5 : 0.9) * capacity);
+    assertThat(goodput).isGreaterThan(0.9 * capacity);
     assertThat(lease.isValid()).isTrue();
     assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
     List<Duration> refusals =

@@ -180,9 +180,11 @@ final class LiveCache<T> implements KringleCache<T> {
         key -> {
           LoadingCall<T> call = new LoadingCall<>(this, key, loader);
           KringleFuture<T> result =
-              read(key)
-                  .onLoop()
-                  .thenCompose(value -> value.map(this::completed).orElseGet(call::start));
+              caches.bypass.isActive(calls.nanos())
+                  ? call.startWithoutRead()
+                  : read(key)
+                      .onLoop()
+                      .thenCompose(value -> value.map(this::completed).orElseGet(call::start));
           calls.whenCancelled(result, call::cancel);
           return result;
         });

@@ -24,6 +24,7 @@ final class LiveCaches implements KringleCaches, FeatureRuntime {
   final LocalWrites writes = new LocalWrites();
 
   final PendingValues pending = new PendingValues();
+  final ReadBypass bypass = new ReadBypass();
 
   /** The keys whose loads are waiting for the current thread. */
   final ThreadLocal<List<CacheKey>> loading = ThreadLocal.withInitial(List::of);

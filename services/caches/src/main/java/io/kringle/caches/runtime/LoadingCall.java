@@ -54,6 +54,9 @@ final class LoadingCall<T> {
   private volatile @Nullable KringleException unsent;
   private int unreadable;
 
+  /** Whether the call is not yet known to have missed; see {@link ReadBypass}. */
+  private volatile boolean hasSkippedRead;
+
   /** Must be created on the caller's thread. */
   LoadingCall(LiveCache<T> cache, CacheKey key, Supplier<CompletionStage<T>> loader) {
     this.cache = cache;
@@ -80,6 +83,11 @@ final class LoadingCall<T> {
     isCancelled = true;
   }
 
+  KringleFuture<T> startWithoutRead() {
+    hasSkippedRead = true;
+    return start();
+  }
+
   KringleFuture<T> start() {
     return cache
         .calls
@@ -97,13 +105,30 @@ final class LoadingCall<T> {
                         new Submitter(stack, done),
                         done))
         .onLoop()
-        .whenComplete((result, thrown) -> release(thrown != null))
+        .whenComplete(this::onEnd)
         .onLoop()
         .exceptionallyCompose(
             thrown ->
                 cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
         .onLoop()
         .thenCompose(this::convert);
+  }
+
+  private void onEnd(Loads.@Nullable Loaded result, @Nullable Throwable thrown) {
+    release(thrown != null);
+    if (thrown != null) {
+      if (ApiFailures.of(thrown).kind() == KringleException.Kind.OVERLOADED) {
+        cache.caches.bypass.onRejection(!hasSkippedRead, cache.calls.nanos());
+      }
+    } else if (hasSkippedRead) {
+      hasSkippedRead = false;
+      if (result instanceof Loads.Loaded.Shared) {
+        cache.counters.remoteHits.increment();
+        cache.caches.bypass.onHit();
+      } else {
+        cache.counters.misses.increment();
+      }
+    }
   }
 
   /** Passes the loads of this call to threads. Used on the event loop. */
