@@ -107,7 +107,9 @@ final class LimitsDocTest {
 
     assertThat(ROWS)
         .allMatch(
-            row -> row.share().matches("token|name|scope|own|connection|address|admin|fallback"));
+            row ->
+                row.share()
+                    .matches("token|name|scope|own|connection|largest|address|admin|fallback"));
     assertThat(divided)
         .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
     assertThat(dividing)

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import io.kringle.common.KeyedRateLimiter;
+import io.kringle.common.access.Grant;
 import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.ConnectionPolicy;
 import io.kringle.ring.Endpoint;
@@ -162,16 +163,37 @@ final class ConnectionQuota {
 
   /**
    * Like {@link #refusal}, for a client. There is no limit per address, since many clients share
-   * the address of a NAT.
+   * the address of a NAT. One token may use all connections, but gives way to other tokens.
    */
-  Optional<String> clientRefusal() {
+  Optional<String> clientRefusal(Grant grant) {
     int max = config.limits().maxClients();
     if (count(ConnectionQuota::isOfClient) >= max) {
       abortOldestRetiring(ConnectionQuota::isOfClient);
     }
-    return count(ConnectionQuota::isOfClient) < max || closeIdle(ConnectionQuota::isOfClient)
+    return count(ConnectionQuota::isOfClient) < max
+            || closeIdle(ConnectionQuota::isOfClient)
+            || displace(grant)
         ? Optional.empty()
         : Optional.of("limit of " + max + " clients reached (kringle.transport.max-clients)");
+  }
+
+  /**
+   * Closes a connection of the token that has the most, if it keeps at least as many as this one.
+   */
+  private boolean displace(Grant grant) {
+    Map<String, List<Connection>> byToken =
+        connections.stream()
+            .filter(connection -> connection.isOpen() && isOfClient(connection))
+            .collect(
+                groupingBy(connection -> connection.grant().id(), LinkedHashMap::new, toList()));
+    int own = byToken.getOrDefault(grant.id(), List.of()).size();
+    Optional<Connection> newest =
+        byToken.values().stream()
+            .max(Comparator.comparing(List::size))
+            .filter(most -> most.size() > own + 1)
+            .map(most -> most.get(most.size() - 1));
+    newest.ifPresent(retire);
+    return newest.isPresent();
   }
 
   private static boolean isOfClient(Connection connection) {

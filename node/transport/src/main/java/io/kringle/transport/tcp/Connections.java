@@ -190,7 +190,7 @@ final class Connections implements ConnectionListener {
       return Optional.of("only clients may connect through a tunnel");
     }
     if (peer.isClient()) {
-      return quota.clientRefusal();
+      return quota.clientRefusal(connection.grant());
     }
     // A second connection with a peer, as when both dial at once, displaces no other.
     boolean isOptional =

@@ -55,7 +55,7 @@ class TokenHandshakeTest {
     final TestNode transport;
     volatile Optional<String> token;
 
-    Node(Credentials credentials, Optional<String> token) {
+    Node(Credentials credentials, Optional<String> token, TcpConfig config) {
       this.token = token;
       PeerAuthenticator identity =
           new PeerAuthenticator(Mode.REQUIRE, () -> credentials, InstantSource.system());
@@ -63,9 +63,7 @@ class TokenHandshakeTest {
       Optional<Endpoint> advertised = token.map(any -> Endpoint.ofClient(credentials.id()));
       transport =
           TestNode.start(
-              loops.next(),
-              new TcpIdentity(credentials.id(), 1, advertised, identity),
-              Optional.of(TestNode.RING));
+              loops.next(), config, new TcpIdentity(credentials.id(), 1, advertised, identity));
       nodes.add(transport);
       sides.register(protocol);
       transport.on(
@@ -132,17 +130,50 @@ class TokenHandshakeTest {
   }
 
   private Node member(RingKey by) {
+    return member(by, TestNode.impatientOnceConnected());
+  }
+
+  private Node member(RingKey by, TcpConfig config) {
     SigningKey key = SigningKey.create();
     RingKey.Admission admission =
         RingKey.Admission.of(
             SigningKey.publicKey(key.publicText()), Optional.empty(), "node", Duration.ofDays(1));
     return new Node(
-        Credentials.admitted(key, by.admit(admission, Instant.now()).pem()), Optional.empty());
+        Credentials.admitted(key, by.admit(admission, Instant.now()).pem()),
+        Optional.empty(),
+        config);
   }
 
   private Node client(String token) {
     return new Node(
-        Credentials.ofClient(SigningKey.create(), ringKey.certificatePem()), Optional.of(token));
+        Credentials.ofClient(SigningKey.create(), ringKey.certificatePem()),
+        Optional.of(token),
+        TestNode.impatientOnceConnected());
+  }
+
+  @Test
+  void theTokenWithTheMostConnectionsGivesWayToAnother() {
+    Duration never = Duration.ofHours(1);
+    Duration second = Duration.ofSeconds(1);
+    // No connection becomes idle, so none is closed for that reason.
+    TcpConfig.Timeouts timeouts =
+        new TcpConfig.Timeouts(
+            never, never, second, never, never, never, never.plus(never), never, second);
+    int mib = 1 << 20;
+    TcpConfig.Limits limits = new TcpConfig.Limits(mib, 2 * mib, 8L * mib, 64, 1, 1, 2, false);
+    Node member = member(ringKey, new TcpConfig(TestNode.ANY, limits, timeouts));
+    client("greedy").say(member, 1);
+    client("greedy").say(member, 2);
+    eventually(() -> member.transport.count.get() == 2);
+
+    client("other").say(member, 3);
+    eventually(() -> member.transport.count.get() == 3);
+    eventually(() -> member.transport.stats().connections() == 2);
+    Node surplus = client("greedy");
+    surplus.say(member, 4);
+
+    eventually(() -> !surplus.transport.unreachable.isEmpty());
+    assertThat(member.transport.numbers()).containsExactlyInAnyOrder(1, 2, 3);
   }
 
   @Test

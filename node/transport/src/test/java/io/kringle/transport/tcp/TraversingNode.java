@@ -43,7 +43,7 @@ final class TraversingNode implements World, RingView {
   private final List<Runnable> punches = new ArrayList<>();
   private boolean punching;
 
-  /** How long a request to dial this node is under way. */
+  /** The delay of a request to dial this node. */
   volatile Duration callDelay = Duration.ZERO;
 
   TraversingNode(EventLoop loop, Function<Id, Endpoint> advertised, List<Peer> members) {

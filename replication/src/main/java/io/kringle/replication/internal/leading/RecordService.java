@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
 import io.kringle.replication.Reads;
+import io.kringle.replication.internal.QueueShares;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.LogApplier;
@@ -48,6 +49,7 @@ public final class RecordService {
   private final RecordWriter writer;
   private final RecordReader reader;
   private final ExpiryQueue expiry;
+  private final QueueShares unconfirmed = new QueueShares(Integer.MAX_VALUE, MAX_UNCONFIRMED_BYTES);
   private final AlarmQueue alarms;
   private final RecordSweeper sweep;
   private final Auditor auditor;
@@ -56,7 +58,6 @@ public final class RecordService {
   private final HintSource hints;
   private boolean wasRestoring;
   private boolean hasEnded;
-  private long unconfirmedBytes;
 
   public RecordService(Replica replica, Leadership leadership) {
     this.replica = replica;
@@ -150,14 +151,14 @@ public final class RecordService {
       Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     Id id = ask.collection();
     Optional<Message> request = collections.decode(ask.request());
-    Runnable pass =
-        () -> collections.handle(sender, ask, request, reply -> confirmReply(reply, done));
     Runnable start =
         () -> {
-          if (unconfirmedBytes >= MAX_UNCONFIRMED_BYTES) {
-            done.accept(new ClientMessage.Busy());
+          String payer = unconfirmed.payer(1, replica.node.callers::token);
+          if (unconfirmed.admits(payer, 1)) {
+            Consumer<ClientMessage.Reply> confirm = reply -> confirmReply(reply, payer, done);
+            admit(id, () -> collections.handle(sender, ask, request, confirm), done);
           } else {
-            admit(id, pass, done);
+            done.accept(new ClientMessage.Busy());
           }
         };
     Reads rows = from -> collections.dryRun(from, ask, request);
@@ -176,17 +177,18 @@ public final class RecordService {
     admit(request.collection(), () -> collections.delete(request.collection(), done), done);
   }
 
-  private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
+  private void confirmReply(
+      ClientMessage.Reply reply, String payer, Consumer<ClientMessage.Reply> done) {
     if (isSettled()) {
       int bytes =
           reply instanceof CollectionMessage.CollectionReply response
               ? response.answer().size()
               : 0;
-      unconfirmedBytes += bytes;
+      unconfirmed.add(payer, bytes);
       confirm(
           same -> same.accept(reply),
           confirmed -> {
-            unconfirmedBytes -= bytes;
+            unconfirmed.remove(payer, bytes);
             done.accept(confirmed.equals(reply) ? reply : new ClientMessage.Dropped());
           });
     } else {

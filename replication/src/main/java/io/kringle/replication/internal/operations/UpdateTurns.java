@@ -46,7 +46,7 @@ final class UpdateTurns {
   private static final long MAX_WAIT_NANOS = Duration.ofMillis(400).toNanos();
 
   /** Requests beyond this total size do not wait. */
-  private static final long MAX_BYTES = 16L * 1024 * 1024;
+  private static final long MAX_BYTES = 16 << 20;
 
   private final World world;
   private final OperationServer server;

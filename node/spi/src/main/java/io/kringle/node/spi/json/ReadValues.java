@@ -147,7 +147,7 @@ public final class ReadValues {
     return new IllegalArgumentException(
         "the transaction has read fields that its classes do not declare, and it is unclear whether"
             + " they belong to the value that it puts: change the value with update, which keeps"
-            + " them, or delete the key and put a value that is built anew");
+            + " them, or delete the key and put a newly built value");
   }
 
   /** Returns the fields of an object by their names, and the entries of a map. */
