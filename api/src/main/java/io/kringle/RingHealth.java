@@ -27,7 +27,7 @@ public record RingHealth(
     List<String> actions,
     List<String> warnings) {
 
-  /** The end of each risk that lasts until an operator removes its cause. */
+  /** The last words, before the code, of each risk that lasts until an operator acts. */
   public static final String LASTING = " (waiting does not help)";
 
   /** The start of each warning about a past event. Such warnings are listed last. */
@@ -53,7 +53,7 @@ public record RingHealth(
 
   /** Returns those of the risks that the ring may remove by itself, such as a missing copy. */
   public static List<String> passing(List<String> risks) {
-    return risks.stream().filter(risk -> !risk.endsWith(LASTING)).toList();
+    return risks.stream().filter(risk -> !risk.contains(LASTING)).toList();
   }
 
   /** Returns whether any one node can be lost now. */

@@ -1,5 +1,6 @@
 package io.kringle.node.spi;
 
+import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.RingHealth;
 import java.util.ArrayList;
@@ -54,6 +55,46 @@ public final class HealthReport {
   /** Reports something that is worth knowing, but may need no action. */
   public void warning(String line) {
     warnings.add(line);
+  }
+
+  /** Reports that something does not work, or that data is lost. */
+  public void problem(Finding finding, String text) {
+    problems.add(finding.tag(text));
+  }
+
+  /**
+   * Reports that the loss of one node may now lose data or make it unavailable. A layer that cannot
+   * tell yet must report a risk too, because silence tells the operator to go on.
+   */
+  public void risk(Finding finding, String text) {
+    risks.add(finding.tag(text));
+  }
+
+  /** Adds a risk that only an operator can remove, so that no procedure waits for its end. */
+  public void lastingRisk(Finding finding, String text) {
+    risk(finding, text + RingHealth.LASTING);
+  }
+
+  /**
+   * Reports something that lasts until someone acts, but is no reason to postpone a restart. The
+   * text should name the remedy.
+   */
+  public void action(Finding finding, String text) {
+    actions.add(finding.tag(text));
+  }
+
+  /** Reports the first of many similar actions, counts the rest, and names their listing. */
+  public void actions(Finding finding, List<String> texts, String command) {
+    texts.stream().limit(MAX_SIMILAR).forEach(text -> action(finding, text));
+    if (texts.size() > MAX_SIMILAR) {
+      action(
+          finding, "%d more of this kind: see '%s'".formatted(texts.size() - MAX_SIMILAR, command));
+    }
+  }
+
+  /** Reports something that is worth knowing, but may need no action. */
+  public void warning(Finding finding, String text) {
+    warnings.add(finding.tag(text));
   }
 
   /** Returns the health of a live node with these findings. */
