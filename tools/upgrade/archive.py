@@ -1,4 +1,4 @@
-"""Builds and unpacks the distribution, and reports progress. The tools in ../deploy use this file too."""
+"""Builds and unpacks the distribution, and reports progress. The tools in ../deploy and ../faults use this file too."""
 import os
 import subprocess
 import time

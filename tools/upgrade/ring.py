@@ -84,9 +84,12 @@ class Node:
         await_true(lambda: self.process.poll() is not None, f'{self.name} to stop')
         check_equal(self.process.returncode, 0, f'the exit code of {self.name}')
 
+    def connect(self):
+        return http.client.HTTPConnection('127.0.0.1', self.http_port, timeout=30)
+
     @contextlib.contextmanager
     def open(self, method, path, token, body=None, headers=None):
-        connection = http.client.HTTPConnection('127.0.0.1', self.http_port, timeout=30)
+        connection = self.connect()
         try:
             authorization = {'Authorization': f'Bearer {token}'} if token else {}
             connection.request(method, path, body, {**authorization, **(headers or {})})
