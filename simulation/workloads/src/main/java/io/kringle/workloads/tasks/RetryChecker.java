@@ -34,7 +34,7 @@ final class RetryChecker {
   /** The tokens of the attempts that timed out, or that a leader has tried to reassign. */
   private final Set<Long> discarded = new HashSet<>();
 
-  private record AttemptId(String task, int number) {}
+  private record AttemptId(String body, int number) {}
 
   private record FailedAttempt(long token, Outcome.Failed outcome, long at) {}
 
@@ -55,21 +55,21 @@ final class RetryChecker {
 
   void failed(Run run, Outcome.Failed outcome, long now) {
     failures.put(
-        new AttemptId(run.id(), run.attempt()), new FailedAttempt(run.token(), outcome, now));
+        new AttemptId(run.body().toUtf8(), run.attempt()), new FailedAttempt(run.token(), outcome, now));
   }
 
   void discard(long token) {
     discarded.add(token);
   }
 
-  boolean hasFailedFinally(String task, int attempt) {
-    FailedAttempt failure = failures.get(new AttemptId(task, attempt));
+  boolean hasFailedFinally(String body, int attempt) {
+    FailedAttempt failure = failures.get(new AttemptId(body, attempt));
     return failure != null && failure.outcome().isFinal();
   }
 
   /** Describes why an attempt must not start now, if so. */
   Optional<String> violation(Run run, Optional<RetryPolicy> ownPolicy, long now) {
-    FailedAttempt last = failures.get(new AttemptId(run.id(), run.attempt() - 1));
+    FailedAttempt last = failures.get(new AttemptId(run.body().toUtf8(), run.attempt() - 1));
     if (last == null || discarded.contains(last.token())) {
       return Optional.empty();
     }

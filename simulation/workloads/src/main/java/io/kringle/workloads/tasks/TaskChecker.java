@@ -38,7 +38,10 @@ final class TaskChecker {
 
   private final RunContext context;
   private final Map<String, Added> added = new LinkedHashMap<>();
+
+  /** By the body of the task, because an id is unique only within its queue. */
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
+
   private final Set<String> keysDone = new HashSet<>();
 
   private final Set<Long> running = new HashSet<>();
@@ -149,7 +152,7 @@ final class TaskChecker {
     if (run.attempt() > task.options.maxAttempts()) {
       context.fail(run + " exceeds the maximum number of attempts");
     }
-    List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
+    List<Attempt> before = attempts.computeIfAbsent(task.body, none -> new ArrayList<>());
     // A paused node may start an attempt long after a later attempt has replaced it.
     if (before.stream().allMatch(each -> each.run.attempt() <= run.attempt())) {
       checkLane(task);
@@ -262,7 +265,7 @@ final class TaskChecker {
 
   private void checkExpiry(Added task, TaskStatus status) {
     boolean hasBegun =
-        attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
+        attempts.getOrDefault(task.body, List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
       context.count(LOST);
       context.fail(
@@ -275,7 +278,7 @@ final class TaskChecker {
   private void checkAttempts(Added task, TaskStatus status) {
     boolean isDone = status.state() == TaskState.DONE;
     boolean hasSucceeded =
-        attempts.getOrDefault(status.id(), List.of()).stream()
+        attempts.getOrDefault(task.body, List.of()).stream()
             .filter(each -> each.run.attempt() == status.attempt())
             .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
     if (isDone && !hasSucceeded) {
@@ -285,7 +288,7 @@ final class TaskChecker {
     }
     if (!isDone
         && status.attempt() != task.options.maxAttempts()
-        && !retries.hasFailedFinally(status.id(), status.attempt())) {
+        && !retries.hasFailedFinally(task.body, status.attempt())) {
       context.fail("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
