@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
+import io.kringle.KringleMap;
+import io.kringle.MapEntry;
 import io.kringle.TransactionalMap;
+import io.kringle.Update;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A modified copy that a transaction puts keeps the unknown fields of its own source. */
+/** A modified copy keeps the unknown fields of its own source. */
 final class ModifiedCopyTest {
   private static final String ANN = "{'name':'Ann','meal':'fish','passport':'A'}";
   private static final String BOB = "{'name':'Bob','meal':'fish','passport':'B'}";
@@ -22,6 +27,8 @@ final class ModifiedCopyTest {
       return new Passenger(name, other);
     }
   }
+
+  record Flight(String code, List<Passenger> passengers) {}
 
   record Account(long balance) {}
 
@@ -97,6 +104,60 @@ final class ModifiedCopyTest {
         .containsExactly(ann.replace("fish", "soup"), bob);
   }
 
+  @Test
+  void aCopyThatIsPutBackKeepsItsFields() {
+    KringleMap<Passenger> map = mapOf(ANN, BOB, Passenger.class);
+    Passenger ann = get(map.get("1")).orElseThrow().withMeal("soup");
+    Passenger bob = get(map.get("2")).orElseThrow().withMeal("soup");
+    get(map.put("1", ann));
+    get(map.putAll(Map.of("2", bob)));
+    assertThat(stored()).containsExactly(ANN.replace("fish", "soup"), BOB.replace("fish", "soup"));
+  }
+
+  @Test
+  void aPutOfAnotherValueInheritsNothing() {
+    KringleMap<Passenger> map = mapOf(ANN, BOB, Passenger.class);
+    MapEntry<Passenger> ann = get(map.getEntry("1"));
+    get(map.get("2"));
+    get(map.put("2", new Passenger("Cy", ann.value().orElseThrow().meal())));
+    get(map.putIfVersion("1", new Passenger("Di", "fish"), ann.version()));
+    assertThat(stored()).containsExactly("{'name':'Di','meal':'fish'}", "{'name':'Cy','meal':'fish'}");
+  }
+
+  @Test
+  void aValueOfNumbersContinuesOnlyTheVersionThatItsPutExpects() {
+    KringleMap<Account> map = mapOf("{'balance':20,'tier':1}", "{'balance':10,'tier':2}", Account.class);
+    MapEntry<Account> first = get(map.getEntry("1"));
+    get(map.get("2"));
+    get(map.putIfVersion("1", new Account(first.value().orElseThrow().balance() + 1), first.version()));
+    get(map.put("2", new Account(0)));
+    assertThat(stored()).containsExactly("{'balance':21,'tier':1}", "{'balance':0}");
+  }
+
+  @Test
+  void copiesOfTheElementsOfAListKeepTheirFields() {
+    String flight = "{'code':'X','passengers':[%s,%s],'gate':7}";
+    UnaryOperator<Flight> change =
+        old ->
+            new Flight(
+                old.code(),
+                List.of(old.passengers().get(1).withMeal("soup"), new Passenger("Cy", "fish")));
+    KringleMap<Flight> map = mapOf(flight.formatted(ANN, BOB), flight.formatted(ANN, BOB), Flight.class);
+    get(map.update("1", old -> Update.set(change.apply(old.orElseThrow()))));
+    Flight copy = change.apply(get(map.get("2")).orElseThrow());
+    // The source of a copy may have been collected.
+    System.gc();
+    get(map.put("2", copy));
+    assertThat(stored())
+        .containsOnly(flight.formatted(BOB.replace("fish", "soup"), "{'name':'Cy','meal':'fish'}"));
+  }
+
+  private <V> KringleMap<V> mapOf(String first, String second, Class<V> type) {
+    get(node.store().put("m/1", first.replace('\'', '"')));
+    get(node.store().put("m/2", second.replace('\'', '"')));
+    return node.store().map("m", type);
+  }
+
   private static <V> V at(TransactionalMap<V> map, String key) {
     return map.get(key).orElseThrow();
   }
@@ -111,9 +172,8 @@ final class ModifiedCopyTest {
   /** Stores two values, and returns them after a transaction. */
   private <V> List<String> after(
       String first, String second, Class<V> type, Consumer<TransactionalMap<V>> function) {
-    get(node.store().put("m/1", first.replace('\'', '"')));
-    get(node.store().put("m/2", second.replace('\'', '"')));
-    get(node.store().transact(tx -> function.accept(tx.map(node.store().map("m", type)))));
+    KringleMap<V> map = mapOf(first, second, type);
+    get(node.store().transact(tx -> function.accept(tx.map(map))));
     return stored();
   }
 

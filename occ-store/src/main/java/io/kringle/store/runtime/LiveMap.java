@@ -151,7 +151,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
             () ->
                 store.put(
                     storeKey(key),
-                    Bytes.of(type.write(value)),
+                    Bytes.of(write(storeKey(key), value, condition)),
                     condition,
                     timeToLive,
                     type.contentType()));
@@ -167,10 +167,23 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .thenApply(results -> results(results, Function.identity()));
   }
 
+  /** Serializes a value, which may be a modified copy of one that was read from its key. */
+  private byte[] write(String storeKey, V value, WriteCondition condition) {
+    OptionalLong expected =
+        condition instanceof WriteCondition.AtVersion at
+            ? OptionalLong.of(at.version())
+            : OptionalLong.empty();
+    return store
+        .readKeys()
+        .sourceOf(storeKey, expected, Objects.requireNonNull(value, "the value is null"))
+        .map(source -> type.write(source, value))
+        .orElseGet(() -> type.write(value));
+  }
+
   private StoreWrite write(Map.Entry<String, ? extends V> entry) {
     return new StoreWrite(
         storeKey(entry.getKey()),
-        Optional.of(type.write(entry.getValue())),
+        Optional.of(write(storeKey(entry.getKey()), entry.getValue(), WriteCondition.NONE)),
         WriteCondition.NONE,
         Optional.empty(),
         type.contentType());
@@ -277,7 +290,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     if (change instanceof StoreChange.Entry entry) {
       String key = mapKey(entry.key());
       try {
-        return new MapChange.Entry<>(key, entry.version(), decode(entry.key(), entry.value()));
+        return new MapChange.Entry<>(key, entry.version(), decode(entry.key(), entry.version(), entry.value()));
       } catch (KringleException undecodable) {
         return new MapChange.Undecodable<>(key, entry.version(), undecodable);
       }
@@ -319,8 +332,10 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .toList();
   }
 
-  Optional<V> decode(String storeKey, Optional<byte[]> value) {
-    return decode(storeKey, value, type::read);
+  private Optional<V> decode(String storeKey, long version, Optional<byte[]> value) {
+    Optional<Original<V>> read = decode(storeKey, value, type::readOriginal);
+    read.ifPresent(original -> store.readKeys().add(storeKey, version, original));
+    return read.map(Original::value);
   }
 
   Optional<Original<V>> decodeOriginal(StoreEntry stored) {
@@ -361,7 +376,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
     @Override
     public Optional<V> value() {
-      return map.decode(stored.key(), stored.value());
+      return map.decode(stored.key(), stored.version(), stored.value());
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.spi.json.ReadKeys;
 import io.kringle.replication.Edit;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
@@ -73,6 +74,7 @@ record LiveStore(
     Executor updates,
     Executor transactions,
     PayloadTypes types,
+    ReadKeys readKeys,
     long token)
     implements KringleStore.Cached {
   static final String UPDATES = "an update function";
@@ -87,7 +89,7 @@ record LiveStore(
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
     return new LiveStore(
-        calls, watches, values, loop, loop.concurrent(UPDATES), transactions, types, token);
+        calls, watches, values, loop, loop.concurrent(UPDATES), transactions, types, readKeys, token);
   }
 
   @Override
@@ -95,7 +97,7 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, newToken);
+    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, readKeys, newToken);
   }
 
   @Override
@@ -432,6 +434,7 @@ record LiveStore(
         updates,
         transactions,
         types,
+        readKeys,
         token);
   }
 

@@ -95,7 +95,7 @@ public final class JsonCodec<T> {
     UnknownProperties unknown = new UnknownProperties(format::writes);
     T value = read(json, unknown);
     try {
-      return new Original<>(value, json, unknown.isEmpty() ? null : JsonDocument.of(value, writer));
+      return new Original<>(value, json, unknown.isEmpty() ? null : new ReadDocument(JsonDocument.of(value, writer)));
     } catch (IOException unwritable) {
       // A class that can only be read, such as that of a request, has no next version.
       return new Original<>(value, json, null);
@@ -133,20 +133,20 @@ public final class JsonCodec<T> {
    *     equal
    */
   public Bytes write(T value) {
-    return write(JsonDocument.EMPTY, value);
+    return write(ReadDocument.EMPTY, value);
   }
 
   /** Like {@link #write(Object)}, for the next version of a value. */
   public Bytes write(Original<?> previous, T value) {
-    return write(Objects.requireNonNullElse(previous.document, JsonDocument.EMPTY), value);
+    return write(Objects.requireNonNullElse(previous.document, ReadDocument.EMPTY), value);
   }
 
-  private Bytes write(JsonDocument previous, T value) {
+  private Bytes write(ReadDocument previous, T value) {
     Bytes plain = bytes(value);
     if (!declared.holds(value)) {
       readBack(value, plain);
     }
-    if (!ReadObjects.mayHaveUnknownFields()) {
+    if (previous.root.isMissingNode() && !ReadObjects.mayHaveUnknownFields()) {
       return plain;
     }
     Succession succession = new Succession(previous, document(value));
@@ -196,7 +196,7 @@ public final class JsonCodec<T> {
     ObjectNode known = wrapped(before);
     ObjectNode after = wrapped(plain);
     new Succession(
-            Objects.requireNonNullElseGet(previous.document, () -> document(previous.value())),
+            Objects.requireNonNullElseGet(previous.document, () -> new ReadDocument(document(previous.value()))),
             document(value))
         .align(stored, known, after);
     Bytes merged =

@@ -9,9 +9,12 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of a value as a tree, with the Java object from which each JSON object was written. */
@@ -20,7 +23,7 @@ final class JsonDocument {
 
   final JsonNode root;
   private final IdentityHashMap<JsonNode, Object> owners = new IdentityHashMap<>();
-  private final IdentityHashMap<Object, JsonNode> nodes = new IdentityHashMap<>();
+  private final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private JsonDocument(JsonNode root) {
     this.root = root;
@@ -53,7 +56,7 @@ final class JsonDocument {
     JsonNode node = root.at(path);
     if (node.isObject()) {
       owners.put(node, owner);
-      nodes.putIfAbsent(owner, node);
+      objects.add(owner);
     }
   }
 
@@ -61,12 +64,11 @@ final class JsonDocument {
     return owners.get(node);
   }
 
-  /** Returns the JSON of this very object; a missing node if it is no part of the value. */
-  JsonNode nodeOf(@Nullable Object owner) {
-    return nodes.getOrDefault(owner, MissingNode.getInstance());
+  void forEach(BiConsumer<JsonNode, Object> action) {
+    owners.forEach(action);
   }
 
   boolean contains(@Nullable Object owner) {
-    return nodes.containsKey(owner);
+    return objects.contains(owner);
   }
 }

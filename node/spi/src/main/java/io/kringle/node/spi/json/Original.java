@@ -14,9 +14,9 @@ public final class Original<T> {
   final Bytes bytes;
 
   /** Null if the value has no unknown fields to pass on. */
-  final @Nullable JsonDocument document;
+  final @Nullable ReadDocument document;
 
-  Original(T value, Bytes bytes, @Nullable JsonDocument document) {
+  Original(T value, Bytes bytes, @Nullable ReadDocument document) {
     this.value = value;
     this.bytes = bytes;
     this.document = document;

@@ -1,8 +1,6 @@
 package io.kringle.node.spi.json;
 
-import java.lang.reflect.Field;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,16 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the values that one run of a transaction has read, and finds the one of which a written
  * value is a modified copy, so that the copy keeps its unknown fields. Not thread-safe.
  *
- * <p>Each read creates its own strings, lists and nested objects, so a value that holds one of them
- * was derived from that read. Numbers and constants prove nothing. Where a wrong guess would lose
- * unknown fields or give them to another value, the write is refused.
+ * <p>A copy is traced by its {@link Parts}. Where a wrong guess would lose unknown fields or give
+ * them to another value, the write is refused.
  */
 public final class ReadValues {
   /** Bounds the memory of a function that reads one key in a loop. */
@@ -41,7 +37,7 @@ public final class ReadValues {
 
     Map<Object, @Nullable Object> parts() {
       if (parts == null) {
-        parts = partsOf(value());
+        parts = Parts.of(value());
       }
       return parts;
     }
@@ -92,8 +88,8 @@ public final class ReadValues {
             .toList();
     Optional<Read> source =
         ReadObjects.contains(value)
-            ? related.stream().filter(read -> isSame(read.value(), value)).findFirst()
-            : byParts(key, partsOf(value), related);
+            ? related.stream().filter(read -> Parts.isSame(read.value(), value)).findFirst()
+            : byParts(key, Parts.of(value), related);
     return source.map(read -> read.original);
   }
 
@@ -103,7 +99,7 @@ public final class ReadValues {
         (name, part) -> {
           List<Read> holders =
               all.stream()
-                  .filter(read -> isCreatedByRead(part) && isSame(read.parts().get(name), part))
+                  .filter(read -> Parts.isCreatedByRead(part) && Parts.isSame(read.parts().get(name), part))
                   .toList();
           // A part of several values is a constant, such as a default.
           if (holders.size() == 1) {
@@ -129,7 +125,7 @@ public final class ReadValues {
             .toList();
     boolean keepsSome = changed.size() < parts.size();
     boolean hasOnlyKeyAsIdentity =
-        old.parts().values().stream().noneMatch(ReadValues::isCreatedByRead);
+        old.parts().values().stream().noneMatch(Parts::isCreatedByRead);
     boolean takesFromAnother =
         all.stream()
             .filter(read -> !read.key.equals(old.key))
@@ -148,37 +144,5 @@ public final class ReadValues {
         "the transaction has read fields that its classes do not declare, and it is unclear whether"
             + " they belong to the value that it puts: change the value with update, which keeps"
             + " them, or delete the key and put a newly built value");
-  }
-
-  /** Returns the fields of an object by their names, and the entries of a map. */
-  private static Map<Object, @Nullable Object> partsOf(Object value) {
-    Map<Object, @Nullable Object> parts = new LinkedHashMap<>();
-    if (value instanceof Map<?, ?> map) {
-      parts.putAll(map);
-    }
-    for (Field field : Fields.of(value.getClass())) {
-      parts.put(field.getName(), Fields.get(field, value));
-    }
-    return parts;
-  }
-
-  /** Excludes what the JDK or Jackson may share among values, such as an empty list. */
-  private static boolean isCreatedByRead(@Nullable Object part) {
-    if (part instanceof String text) {
-      return !text.isEmpty();
-    } else if (part instanceof Collection<?> elements) {
-      return !elements.isEmpty();
-    } else if (part instanceof Map<?, ?> map) {
-      return !map.isEmpty();
-    } else if (part instanceof Optional<?> optional) {
-      return optional.isPresent();
-    }
-    return part instanceof UUID
-        || (part != null && !(part instanceof Enum<?>) && !Fields.isJdk(part.getClass()));
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Justification: an equal part may be another value's.
-  private static boolean isSame(@Nullable Object one, @Nullable Object other) {
-    return one == other;
   }
 }

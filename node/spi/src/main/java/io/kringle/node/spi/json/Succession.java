@@ -18,14 +18,15 @@ import java.util.Set;
  * <ul>
  *   <li>An object that was read has its own, wherever it is now.
  *   <li>A new object in the next version of a value has those of the object that it replaces: the
- *       one under the same name, or in a list an equal one. If that object is still part of the
+ *       one under the same name, or in a list the one that it is a modified copy of, or an equal one. If that object is still part of the
  *       value, it has moved and keeps them.
  * </ul>
  */
 final class Succession {
   private static final JsonNode NONE = MissingNode.getInstance();
 
-  private final JsonDocument previous;
+  private final ReadDocument previous;
+  private final IdentityHashMap<Object, JsonNode> previousNodes;
   private final JsonDocument next;
 
   /** The objects and lists of {@link #next} that do not continue what was in their place. */
@@ -34,8 +35,9 @@ final class Succession {
   private boolean hasUnknownFields;
 
   /** Adds the unknown fields to the tree of {@code next}. */
-  Succession(JsonDocument previous, JsonDocument next) {
+  Succession(ReadDocument previous, JsonDocument next) {
     this.previous = previous;
+    this.previousNodes = previous.nodes();
     this.next = next;
     extend(next.root, previous.root);
   }
@@ -60,14 +62,14 @@ final class Succession {
   @SuppressWarnings("ReferenceEquality") // Justification: equal JSON may be another object's.
   private void extendObject(ObjectNode node, JsonNode replaced) {
     Object owner = next.ownerOf(node);
-    boolean wasRead = owner != null && (previous.contains(owner) || ReadObjects.contains(owner));
-    JsonNode source = wasRead ? previous.nodeOf(owner) : hasMoved(replaced) ? NONE : replaced;
+    boolean wasRead = owner != null && (previousNodes.containsKey(owner) || ReadObjects.contains(owner));
+    JsonNode source = wasRead ? previousNodes.getOrDefault(owner, NONE) : hasMoved(replaced) ? NONE : replaced;
     if (source != replaced) {
       displaced.add(node);
     }
     node.properties().forEach(field -> extend(field.getValue(), source.path(field.getKey())));
     Map<String, JsonNode> unknown =
-        ReadObjects.unknownFieldsOf(wasRead ? owner : previous.ownerOf(source));
+        wasRead ? ReadObjects.unknownFieldsOf(owner) : previous.unknownFieldsOf(source);
     unknown.forEach(node::putIfAbsent);
     hasUnknownFields |= !unknown.isEmpty();
   }
@@ -78,10 +80,13 @@ final class Succession {
 
   private void extendList(JsonNode list, JsonNode replaced) {
     boolean isEqual = list.equals(replaced);
+    IdentityHashMap<JsonNode, JsonNode> sources = sourcesOfCopies(list, replaced);
+    Set<JsonNode> copied = Collections.newSetFromMap(new IdentityHashMap<>());
+    copied.addAll(sources.values());
     Map<JsonNode, Deque<JsonNode>> removed = new HashMap<>();
     if (!isEqual && replaced.isArray()) {
       for (JsonNode element : replaced) {
-        if (element.isContainerNode() && !hasMoved(element)) {
+        if (element.isContainerNode() && !hasMoved(element) && !copied.contains(element)) {
           removed.computeIfAbsent(element, none -> new ArrayDeque<>()).add(element);
         }
       }
@@ -89,15 +94,40 @@ final class Succession {
     int displacedBefore = displaced.size();
     for (int i = 0; i < list.size(); i++) {
       JsonNode element = list.get(i);
+      JsonNode source = isEqual ? replaced.get(i) : sources.get(element);
       extend(
           element,
-          isEqual
-              ? replaced.get(i)
+          source != null
+              ? source
               : Optional.ofNullable(removed.get(element)).map(Deque::poll).orElse(NONE));
     }
     if (!isEqual || displaced.size() > displacedBefore) {
       displaced.add(list);
     }
+  }
+
+  /** Finds the elements that hold {@link Parts} of exactly one element of the replaced list. */
+  private IdentityHashMap<JsonNode, JsonNode> sourcesOfCopies(JsonNode list, JsonNode replaced) {
+    IdentityHashMap<Object, JsonNode> holders = new IdentityHashMap<>();
+    for (JsonNode element : replaced.isArray() ? replaced : NONE) {
+      // A part of several elements is a constant, such as a default.
+      previous.partsOf(element).values().forEach(part -> holders.merge(part, element, (a, b) -> NONE));
+    }
+    IdentityHashMap<JsonNode, JsonNode> sources = new IdentityHashMap<>();
+    for (JsonNode element : holders.isEmpty() ? NONE : list) {
+      Object owner = next.ownerOf(element);
+      if (owner != null && !previousNodes.containsKey(owner)) {
+        Parts.traceable(owner)
+            .forEach(
+                (name, part) -> {
+                  JsonNode holder = holders.getOrDefault(part, NONE);
+                  if (Parts.isSame(previous.partsOf(holder).get(name), part)) {
+                    sources.merge(element, holder, (a, b) -> Parts.isSame(a, b) ? a : NONE);
+                  }
+                });
+      }
+    }
+    return sources;
   }
 
   /**
