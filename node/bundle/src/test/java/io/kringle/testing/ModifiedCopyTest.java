@@ -121,15 +121,19 @@ final class ModifiedCopyTest {
     get(map.get("2"));
     get(map.put("2", new Passenger("Cy", ann.value().orElseThrow().meal())));
     get(map.putIfVersion("1", new Passenger("Di", "fish"), ann.version()));
-    assertThat(stored()).containsExactly("{'name':'Di','meal':'fish'}", "{'name':'Cy','meal':'fish'}");
+    assertThat(stored())
+        .containsExactly("{'name':'Di','meal':'fish'}", "{'name':'Cy','meal':'fish'}");
   }
 
   @Test
   void aValueOfNumbersContinuesOnlyTheVersionThatItsPutExpects() {
-    KringleMap<Account> map = mapOf("{'balance':20,'tier':1}", "{'balance':10,'tier':2}", Account.class);
+    KringleMap<Account> map =
+        mapOf("{'balance':20,'tier':1}", "{'balance':10,'tier':2}", Account.class);
     MapEntry<Account> first = get(map.getEntry("1"));
     get(map.get("2"));
-    get(map.putIfVersion("1", new Account(first.value().orElseThrow().balance() + 1), first.version()));
+    get(
+        map.putIfVersion(
+            "1", new Account(first.value().orElseThrow().balance() + 1), first.version()));
     get(map.put("2", new Account(0)));
     assertThat(stored()).containsExactly("{'balance':21,'tier':1}", "{'balance':0}");
   }
@@ -142,7 +146,8 @@ final class ModifiedCopyTest {
             new Flight(
                 old.code(),
                 List.of(old.passengers().get(1).withMeal("soup"), new Passenger("Cy", "fish")));
-    KringleMap<Flight> map = mapOf(flight.formatted(ANN, BOB), flight.formatted(ANN, BOB), Flight.class);
+    KringleMap<Flight> map =
+        mapOf(flight.formatted(ANN, BOB), flight.formatted(ANN, BOB), Flight.class);
     get(map.update("1", old -> Update.set(change.apply(old.orElseThrow()))));
     Flight copy = change.apply(get(map.get("2")).orElseThrow());
     // The source of a copy may have been collected.

@@ -290,7 +290,8 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     if (change instanceof StoreChange.Entry entry) {
       String key = mapKey(entry.key());
       try {
-        return new MapChange.Entry<>(key, entry.version(), decode(entry.key(), entry.version(), entry.value()));
+        return new MapChange.Entry<>(
+            key, entry.version(), decode(entry.key(), entry.version(), entry.value()));
       } catch (KringleException undecodable) {
         return new MapChange.Undecodable<>(key, entry.version(), undecodable);
       }

@@ -89,7 +89,15 @@ record LiveStore(
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
     return new LiveStore(
-        calls, watches, values, loop, loop.concurrent(UPDATES), transactions, types, readKeys, token);
+        calls,
+        watches,
+        values,
+        loop,
+        loop.concurrent(UPDATES),
+        transactions,
+        types,
+        readKeys,
+        token);
   }
 
   @Override
@@ -97,7 +105,8 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, readKeys, newToken);
+    return new LiveStore(
+        calls, watches, values, handlers, updates, transactions, types, readKeys, newToken);
   }
 
   @Override

@@ -55,7 +55,8 @@ final class RetryChecker {
 
   void failed(Run run, Outcome.Failed outcome, long now) {
     failures.put(
-        new AttemptId(run.body().toUtf8(), run.attempt()), new FailedAttempt(run.token(), outcome, now));
+        new AttemptId(run.body().toUtf8(), run.attempt()),
+        new FailedAttempt(run.token(), outcome, now));
   }
 
   void discard(long token) {

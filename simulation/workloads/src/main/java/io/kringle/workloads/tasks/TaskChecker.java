@@ -257,13 +257,13 @@ final class TaskChecker {
           "the final state of task %s contradicts the responses to the requests to cancel it: %s"
               .formatted(task.body, task.said));
     } else if (status.state() == TaskState.EXPIRED) {
-      checkExpiry(task, status);
+      checkExpiry(task);
     } else if (status.state() != TaskState.CANCELLED) {
       checkAttempts(task, status);
     }
   }
 
-  private void checkExpiry(Added task, TaskStatus status) {
+  private void checkExpiry(Added task) {
     boolean hasBegun =
         attempts.getOrDefault(task.body, List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {

@@ -95,7 +95,8 @@ public final class JsonCodec<T> {
     UnknownProperties unknown = new UnknownProperties(format::writes);
     T value = read(json, unknown);
     try {
-      return new Original<>(value, json, unknown.isEmpty() ? null : new ReadDocument(JsonDocument.of(value, writer)));
+      return new Original<>(
+          value, json, unknown.isEmpty() ? null : new ReadDocument(JsonDocument.of(value, writer)));
     } catch (IOException unwritable) {
       // A class that can only be read, such as that of a request, has no next version.
       return new Original<>(value, json, null);
@@ -196,7 +197,8 @@ public final class JsonCodec<T> {
     ObjectNode known = wrapped(before);
     ObjectNode after = wrapped(plain);
     new Succession(
-            Objects.requireNonNullElseGet(previous.document, () -> new ReadDocument(document(previous.value()))),
+            Objects.requireNonNullElseGet(
+                previous.document, () -> new ReadDocument(document(previous.value()))),
             document(value))
         .align(stored, known, after);
     Bytes merged =

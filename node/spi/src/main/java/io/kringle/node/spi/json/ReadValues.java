@@ -99,7 +99,9 @@ public final class ReadValues {
         (name, part) -> {
           List<Read> holders =
               all.stream()
-                  .filter(read -> Parts.isCreatedByRead(part) && Parts.isSame(read.parts().get(name), part))
+                  .filter(
+                      read ->
+                          Parts.isCreatedByRead(part) && Parts.isSame(read.parts().get(name), part))
                   .toList();
           // A part of several values is a constant, such as a default.
           if (holders.size() == 1) {
@@ -124,8 +126,7 @@ public final class ReadValues {
             .filter(name -> !Objects.equals(old.parts().get(name), parts.get(name)))
             .toList();
     boolean keepsSome = changed.size() < parts.size();
-    boolean hasOnlyKeyAsIdentity =
-        old.parts().values().stream().noneMatch(Parts::isCreatedByRead);
+    boolean hasOnlyKeyAsIdentity = old.parts().values().stream().noneMatch(Parts::isCreatedByRead);
     boolean takesFromAnother =
         all.stream()
             .filter(read -> !read.key.equals(old.key))

@@ -18,8 +18,8 @@ import java.util.Set;
  * <ul>
  *   <li>An object that was read has its own, wherever it is now.
  *   <li>A new object in the next version of a value has those of the object that it replaces: the
- *       one under the same name, or in a list the one that it is a modified copy of, or an equal one. If that object is still part of the
- *       value, it has moved and keeps them.
+ *       one under the same name, or in a list the one that it is a modified copy of, or an equal
+ *       one. If that object is still part of the value, it has moved and keeps them.
  * </ul>
  */
 final class Succession {
@@ -62,8 +62,10 @@ final class Succession {
   @SuppressWarnings("ReferenceEquality") // Justification: equal JSON may be another object's.
   private void extendObject(ObjectNode node, JsonNode replaced) {
     Object owner = next.ownerOf(node);
-    boolean wasRead = owner != null && (previousNodes.containsKey(owner) || ReadObjects.contains(owner));
-    JsonNode source = wasRead ? previousNodes.getOrDefault(owner, NONE) : hasMoved(replaced) ? NONE : replaced;
+    boolean wasRead =
+        owner != null && (previousNodes.containsKey(owner) || ReadObjects.contains(owner));
+    JsonNode source =
+        wasRead ? previousNodes.getOrDefault(owner, NONE) : hasMoved(replaced) ? NONE : replaced;
     if (source != replaced) {
       displaced.add(node);
     }
@@ -111,7 +113,10 @@ final class Succession {
     IdentityHashMap<Object, JsonNode> holders = new IdentityHashMap<>();
     for (JsonNode element : replaced.isArray() ? replaced : NONE) {
       // A part of several elements is a constant, such as a default.
-      previous.partsOf(element).values().forEach(part -> holders.merge(part, element, (a, b) -> NONE));
+      previous
+          .partsOf(element)
+          .values()
+          .forEach(part -> holders.merge(part, element, (a, b) -> NONE));
     }
     IdentityHashMap<JsonNode, JsonNode> sources = new IdentityHashMap<>();
     for (JsonNode element : holders.isEmpty() ? NONE : list) {
