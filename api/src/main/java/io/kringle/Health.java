@@ -3,7 +3,8 @@ package io.kringle;
 import java.util.List;
 
 /**
- * Reports whether a node responds, whether it is ready for requests, and its problems.
+ * Reports whether a node responds, whether it is ready for requests, and its problems. Each line
+ * ends with the code of its {@link Finding}.
  *
  * @param isLive whether the node responds. If false, restart its process
  * @param isReady whether the node has joined its ring and can serve all arcs that it stores. If

@@ -33,14 +33,15 @@ final class RingDiagnosis {
     List<String> problems = unavailableKeys();
     boolean isUnavailable = !problems.isEmpty();
     problems.addAll(absentMembers());
-    problems.addAll(arcsThatAre("degraded"));
+    problems.addAll(arcsThatAre("degraded", Finding.ARC_DEGRADED));
     problems.addAll(byMessage(Health::problems));
     if (ring.partial()) {
       problems.add(
-          "nodes may be missing from this list, because "
-              + (ring.members().size() < KringleMembers.MAX_MEMBERS
-                  ? "some did not respond in time"
-                  : "it is limited to " + KringleMembers.MAX_MEMBERS + " nodes"));
+          Finding.MEMBER_LIST_PARTIAL.tag(
+              "nodes may be missing from this list, because "
+                  + (ring.members().size() < KringleMembers.MAX_MEMBERS
+                      ? "some did not respond in time"
+                      : "it is limited to " + KringleMembers.MAX_MEMBERS + " nodes")));
     }
     List<String> risks = byMessage(Health::risks);
     risks.addAll(membersInTransition());
@@ -59,7 +60,7 @@ final class RingDiagnosis {
     Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
     return ring.members().stream()
         .filter(member -> !responded.contains(member.id()))
-        .map(RingDiagnosis::stateOf)
+        .map(member -> Finding.NODE_DOWN.tag(stateOf(member)))
         .toList();
   }
 
@@ -68,7 +69,7 @@ final class RingDiagnosis {
     return ring.reports().stream()
         .map(NodeInfo::member)
         .filter(member -> member.state() != RingMember.State.UP)
-        .map(RingDiagnosis::stateOf)
+        .map(member -> Finding.NODE_IN_TRANSITION.tag(stateOf(member)))
         .toList();
   }
 
@@ -86,6 +87,7 @@ final class RingDiagnosis {
     return ring.reports().stream()
         .filter(node -> !storedBy(node).containsAll(votes.getOrDefault(node.id(), Set.of())))
         .map(node -> node.member().name() + " lacks replicas that it is expected to have")
+        .map(Finding.REPLICAS_CATCHING_UP::tag)
         .toList();
   }
 
@@ -104,7 +106,9 @@ final class RingDiagnosis {
     List<String> versions =
         ring.reports().stream().map(node -> node.member().version()).distinct().sorted().toList();
     if (versions.size() > 1) {
-      warnings.add("the nodes run different versions: " + String.join(", ", versions));
+      warnings.add(
+          Finding.MIXED_VERSIONS.tag(
+              "the nodes run different versions: " + String.join(", ", versions)));
     }
     warnings.sort(Comparator.comparing(line -> line.contains(RingHealth.RECENT)));
     return warnings;
@@ -112,24 +116,26 @@ final class RingDiagnosis {
 
   /** An arc whose replicas are all down is not reported by anyone, and shows as a gap. */
   private List<String> unavailableKeys() {
-    List<String> lines = new ArrayList<>(arcsThatAre("unavailable"));
+    List<String> lines = new ArrayList<>(arcsThatAre("unavailable", Finding.ARC_UNAVAILABLE));
     if (!ring.partial() || arcs.isEmpty()) {
       for (IdRange gap : ring.gaps()) {
         lines.add(
-            "no responding node stores the keys in %s: see 'kringle arc list'"
-                .formatted(gap.brief()));
+            Finding.KEYS_WITHOUT_NODE.tag(
+                "no responding node stores the keys in %s: see 'kringle arc list'"
+                    .formatted(gap.brief())));
       }
     }
     return lines;
   }
 
-  private List<String> arcsThatAre(String health) {
+  private List<String> arcsThatAre(String health, Finding finding) {
     long count = arcs.stream().filter(arc -> arc.health().equals(health)).count();
     return count == 0
         ? List.of()
         : List.of(
-            "%d of %d arcs %s %s: see 'kringle arc list'"
-                .formatted(count, arcs.size(), count == 1 ? "is" : "are", health));
+            finding.tag(
+                "%d of %d arcs %s %s: see 'kringle arc list'"
+                    .formatted(count, arcs.size(), count == 1 ? "is" : "are", health)));
   }
 
   /** Returns each message once, after the names of the nodes that report it. */

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Answers whether a node may be taken away now. Every feature on every member contributes, and
- * {@code kringle status} prints the result.
+ * {@code kringle status} prints the result. Each line ends with the code of its {@link Finding}.
  *
  * <pre>{@code
  * RingHealth health = node.members().list().await().health();

@@ -103,7 +103,7 @@ class RingDiagnosisTest {
   @Test
   void aVoterWithoutItsReplicaIsARisk() {
     assertThat(healthWith(node("c", State.UP, List.of())).risks())
-        .containsExactly("c lacks replicas that it is expected to have");
+        .containsExactly("c lacks replicas that it is expected to have [replicas-catching-up]");
   }
 
   @Test
@@ -118,6 +118,6 @@ class RingDiagnosisTest {
   @Test
   void aLeavingMemberIsARisk() {
     assertThat(healthWith(node("c", State.LEAVING, List.of(ARC))).risks())
-        .containsExactly("c at c:1 is leaving");
+        .containsExactly("c at c:1 is leaving [node-in-transition]");
   }
 }

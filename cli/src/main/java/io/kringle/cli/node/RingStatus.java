@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import io.kringle.Finding;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.ClientJson;
 import io.kringle.http.model.RingJson;
@@ -114,6 +115,7 @@ record RingStatus(
       rows.get(0)
           .zone()
           .map("all nodes are in zone %s; to survive its loss, run nodes in three zones"::formatted)
+          .map(Finding.SINGLE_ZONE::tag)
           .ifPresent(hints::add);
     }
     return hints;
@@ -128,11 +130,12 @@ record RingStatus(
     return shares.getMin() >= MIN_SHARE && shares.getMax() <= MAX_SHARE
         ? List.of()
         : List.of(
-            String.format(
-                Locale.ROOT,
-                "the nodes lead %.1f to %.1f times the mean share: see 'kringle rebalance'",
-                shares.getMin(),
-                shares.getMax()));
+            Finding.UNEVEN_SHARES.tag(
+                String.format(
+                    Locale.ROOT,
+                    "the nodes lead %.1f to %.1f times the mean share: see 'kringle rebalance'",
+                    shares.getMin(),
+                    shares.getMax())));
   }
 
   int exitCode() {

@@ -200,7 +200,8 @@ final class RingIdentityTest {
     KringleFuture<Kringle> started = builder.beforeJoin(opened::complete).start();
     Kringle standby = Await.join(opened);
     await().until(() -> standby.health().await().isLive());
-    assertThat(standby.health().await().problems()).contains("the node is not part of a ring");
+    assertThat(standby.health().await().problems())
+        .contains("the node is not part of a ring [not-in-ring]");
     assertThat(founder.members().list().await().members()).hasSize(1);
     started.toCompletableFuture().cancel(false);
     Await.join(standby.ended().exceptionally(failure -> null));

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.ClientList;
+import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.KringleMembers;
 import io.kringle.MemberList;
@@ -309,6 +310,7 @@ final class MembersLayer implements Layer, RingListener {
   public void health(HealthReport report) {
     if (monitor.filter(running -> running.size() >= KringleMembers.MAX_MEMBERS).isPresent()) {
       report.warning(
+          Finding.MEMBER_LIST_PARTIAL,
           "member listeners know only %d members, which is the maximum"
               .formatted(KringleMembers.MAX_MEMBERS));
     }

@@ -146,14 +146,16 @@ final class SimulatedHealthTest {
       String address = ring.node(0).endpoint();
       ring.crash(0);
       ring.run(Duration.ofMinutes(1));
-      assertThat(health(ring, 1).warnings()).anyMatch(line -> line.endsWith(address + " is dead"));
+      assertThat(health(ring, 1).warnings())
+          .anyMatch(line -> line.endsWith(address + " is dead [node-down]"));
 
       ring.run(LONG.multipliedBy(2));
       for (int survivor = 1; survivor <= 2; survivor++) {
         assertThat(health(ring, survivor).warnings())
             .singleElement()
             .asString()
-            .matches("(\\d+) of the \\1 arcs on this node are degraded: \\S+ is dead");
+            .matches(
+                "(\\d+) of the \\1 arcs on this node are degraded: \\S+ is dead \\[arc-degraded]");
       }
 
       ring.restart(0);

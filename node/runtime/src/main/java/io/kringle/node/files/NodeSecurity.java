@@ -1,8 +1,10 @@
 package io.kringle.node.files;
 
+import io.kringle.Finding;
 import io.kringle.KringleException;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -24,7 +26,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -323,19 +324,15 @@ public final class NodeSecurity {
     return Duration.between(identification.now(), identification.credentials().until());
   }
 
-  /** Returns what an operator must renew or correct, for the node's health. Thread-safe. */
-  public List<String> actions() {
-    return Stream.of(
-            expiryWarning(),
-            token.flatMap(ClientToken::warning),
-            revocations.flatMap(RevocationFile::warning))
-        .flatMap(Optional::stream)
-        .toList();
-  }
-
-  /** Returns the security warnings for the node's health. Thread-safe. */
-  public List<String> warnings() {
-    return Stream.of(modeWarning(), rotationWarning()).flatMap(Optional::stream).toList();
+  /** Adds what an operator must renew or correct, and the security warnings. Thread-safe. */
+  public void health(HealthReport report) {
+    expiryWarning().ifPresent(text -> report.action(Finding.CERTIFICATE_EXPIRY, text));
+    token.flatMap(ClientToken::warning).ifPresent(text -> report.action(Finding.TOKEN_FILE, text));
+    revocations
+        .flatMap(RevocationFile::warning)
+        .ifPresent(text -> report.action(Finding.REVOCATION_FILE, text));
+    modeWarning().ifPresent(text -> report.warning(Finding.SECURITY_MODE, text));
+    rotationWarning().ifPresent(text -> report.warning(Finding.RING_KEY_ROTATION, text));
   }
 
   private Optional<String> modeWarning() {

@@ -1,12 +1,12 @@
 package io.kringle.node.health;
 
+import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layers;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.RingView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -31,41 +31,46 @@ public sealed class HealthCheck permits MemberHealth {
 
   /** Returns the health of a node that does not respond. */
   public static Health dead(String reason) {
-    return new Health(false, false, List.of(reason), List.of(), List.of(), List.of());
+    return new Health(
+        false, false, List.of(Finding.NODE_NOT_LIVE.tag(reason)), List.of(), List.of(), List.of());
   }
 
   /**
-   * Adds the findings of the process. Its actions come first, because an expired certificate stops
-   * the whole node, and its warnings last.
+   * Adds the findings of the process. They come first, because an expired certificate stops the
+   * whole node, except for the warnings.
    */
-  public static Health with(Health health, List<String> actions, List<String> warnings) {
+  public static Health with(Health health, HealthReport ofProcess) {
+    Health process = ofProcess.toHealth(true);
     return new Health(
         health.isLive(),
         health.isReady(),
-        health.problems(),
-        health.risks(),
-        Stream.concat(actions.stream(), health.actions().stream()).toList(),
-        Stream.concat(health.warnings().stream(), warnings.stream()).toList());
+        concat(process.problems(), health.problems()),
+        concat(process.risks(), health.risks()),
+        concat(process.actions(), health.actions()),
+        concat(health.warnings(), process.warnings()));
+  }
+
+  private static List<String> concat(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Returns the current health. */
   public Health check(Layers layers) {
-    List<String> obstacles = new ArrayList<>();
-    if (!ring.isActive()) {
-      obstacles.add("the node is not part of a ring");
-    }
-    addObstacles(layers, obstacles);
     HealthReport report = new HealthReport();
-    obstacles.forEach(report::problem);
+    if (!ring.isActive()) {
+      report.problem(Finding.NOT_IN_RING, "the node is not part of a ring");
+    }
+    addObstacles(layers, report);
+    boolean isReady = !report.hasProblems();
     addFindings(report);
     layers.all().forEach(layer -> layer.health(report));
     checkCollections(report);
-    return report.toHealth(obstacles.isEmpty());
+    return report.toHealth(isReady);
   }
 
-  /** Adds the reasons why the node is not ready. */
-  void addObstacles(Layers layers, List<String> obstacles) {
-    ring.problem().ifPresent(obstacles::add);
+  /** Adds the problems that make the node unready. */
+  void addObstacles(Layers layers, HealthReport report) {
+    ring.problem().ifPresent(text -> report.problem(Finding.CLIENT_DISCONNECTED, text));
   }
 
   /** Adds the findings that leave the node ready. */
@@ -78,7 +83,9 @@ public sealed class HealthCheck permits MemberHealth {
   private void checkCollections(HealthReport report) {
     for (Suspension.State state : Suspension.State.values()) {
       Consumer<String> finding =
-          state == Suspension.State.SUSPENDED ? report::problem : report::warning;
+          state == Suspension.State.SUSPENDED
+              ? text -> report.problem(Finding.COLLECTION_SUSPENDED, text)
+              : text -> report.warning(Finding.COLLECTION_RESUMED, text);
       List<Suspension> all =
           replication.suspended().list().stream().filter(each -> each.state() == state).toList();
       all.stream().limit(NAMED).map(Suspension::message).forEach(finding);

@@ -1,5 +1,6 @@
 package io.kringle.node.health;
 
+import io.kringle.Finding;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
@@ -16,7 +17,6 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -63,15 +63,19 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   }
 
   @Override
-  void addObstacles(Layers layers, List<String> obstacles) {
-    checkArcs(obstacles);
-    ring.claim().filter(any -> isOutnumbered()).ifPresent(obstacles::add);
-    if (!hasSettled && obstacles.isEmpty()) {
+  void addObstacles(Layers layers, HealthReport report) {
+    checkArcs(report);
+    ring.claim()
+        .filter(any -> isOutnumbered())
+        .ifPresent(text -> report.problem(Finding.OTHER_RING, text));
+    if (!hasSettled && !report.hasProblems()) {
       layers
           .ask(Layer::pendingStart)
-          .forEach(what -> obstacles.add("the node does not yet hold its " + what));
+          .forEach(
+              what ->
+                  report.problem(Finding.NODE_STARTING, "the node does not yet hold its " + what));
     }
-    hasSettled |= obstacles.isEmpty();
+    hasSettled |= !report.hasProblems();
   }
 
   /** One forgotten node of an earlier ring must not take a ring of three out of service. */
@@ -82,30 +86,38 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   @Override
   void addFindings(HealthReport report) {
     // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
-    missed().ifPresent(report::problem);
+    missed().ifPresent(text -> report.problem(Finding.PEERS_UNREACHABLE, text));
     checkRisks(report);
-    lostRedundancy().forEach(report::warning);
+    checkRedundancy(report);
     checkSpace(replication.stats().space(), report);
-    replication.spaceWarning().ifPresent(report::action);
+    replication.spaceWarning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
     checkIntents(report);
-    ring.otherRings().forEach(report::problem);
-    ring.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
-    replication.collections().memory().warning().ifPresent(report::action);
+    ring.otherRings().forEach(text -> report.problem(Finding.OTHER_RING, text));
+    ring.claim()
+        .filter(any -> !isOutnumbered())
+        .ifPresent(text -> report.problem(Finding.OTHER_RING, text));
+    replication
+        .collections()
+        .memory()
+        .warning()
+        .ifPresent(text -> report.action(Finding.LEADER_MEMORY_LOW, text));
     replication
         .backups()
         .setAside()
-        .forEach((number, range) -> report.action(setAside(number, range)));
+        .forEach((number, range) -> report.action(Finding.DATA_SET_ASIDE, setAside(number, range)));
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
-      report.warning("the ring is closed to clients until a restore from a backup is finished");
+      report.warning(
+          Finding.RESTORE_UNFINISHED,
+          "the ring is closed to clients until a restore from a backup is finished");
     }
   }
 
   /** Warns of failures that the ring tolerates, but after which it may not tolerate another. */
-  private List<String> lostRedundancy() {
-    List<String> warnings = new ArrayList<>();
+  private void checkRedundancy(HealthReport report) {
     for (Peer dead : ring.recentlyDead()) {
-      warnings.add("node %s at %s is dead".formatted(dead.id().brief(), dead.endpoint()));
+      report.warning(
+          Finding.NODE_DOWN, "node %s at %s is dead".formatted(dead.id().brief(), dead.endpoint()));
     }
     List<ArcHealth> arcs = replication.arcHealth();
     List<ArcHealth> degraded =
@@ -117,17 +129,18 @@ public final class MemberHealth extends HealthCheck implements RingListener {
               .distinct()
               .limit(NAMED)
               .collect(Collectors.joining("; "));
-      warnings.add(
+      report.warning(
+          Finding.ARC_DEGRADED,
           "%d of the %d arcs on this node are degraded: %s"
               .formatted(degraded.size(), arcs.size(), causes));
     }
     for (String zone : replication.stats().criticalZones()) {
-      warnings.add(
+      report.warning(
+          Finding.ZONE_CRITICAL,
           ("some keys would be unavailable if zone %s failed, because it holds too many of their"
                   + " replicas: add nodes in another zone, or correct kringle.zone")
               .formatted(zone));
     }
-    return warnings;
   }
 
   private Optional<String> missed() {
@@ -147,20 +160,24 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     return remembered.size() > NAMED ? first + ", ..." : first;
   }
 
-  private void checkArcs(List<String> problems) {
-    replication.diskProblem().ifPresent(problems::add);
+  private void checkArcs(HealthReport report) {
+    replication.diskProblem().ifPresent(text -> report.problem(Finding.DISK_UNVERIFIED, text));
     if (!replication.hasReplicas()) {
-      problems.add(
+      report.problem(
+          Finding.NODE_STARTING,
           "the node stores no data yet: it has not been added as a replica of any arc (key range)");
     } else if (!replication.hasInitialReplicas()) {
-      problems.add("the node does not yet hold all the arcs (key ranges) that belong on it");
+      report.problem(
+          Finding.NODE_STARTING,
+          "the node does not yet hold all the arcs (key ranges) that belong on it");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)
-        .forEach(arc -> problems.add(line(arc)));
+        .forEach(arc -> report.problem(Finding.ARC_UNAVAILABLE, line(arc)));
     int broken = replication.stats().broken();
     if (broken > 0) {
-      problems.add(broken + " replicas stopped because their storage failed");
+      report.problem(
+          Finding.STORAGE_FAILED, broken + " replicas stopped because their storage failed");
     }
   }
 
@@ -211,12 +228,14 @@ public final class MemberHealth extends HealthCheck implements RingListener {
               ? "keys have only one replica, and are lost with its node: "
               : "keys have only two replicas, and are unavailable if either fails: ";
       report.lastingRisk(
+          Finding.TOO_FEW_REPLICAS,
           loss
               + (replicas < MIN_VOTERS ? "set kringle.replicas to 3" : "run at least three nodes"));
     } else if (led.stream().anyMatch(arc -> arc.health().state() != ArcHealth.State.OK)) {
-      report.risk("replicas are missing or catching up");
+      report.risk(Finding.REPLICAS_CATCHING_UP, "replicas are missing or catching up");
     } else if (fewest < replicas) {
       report.warning(
+          Finding.TOO_FEW_REPLICAS,
           "keys have %d replicas, but kringle.replicas is %d: add nodes"
               .formatted(fewest, replicas));
     }
@@ -227,25 +246,29 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     List<Transactions.StuckIntent> stuck = replication.records().transactions().stuckIntents();
     for (Transactions.StuckIntent intent : stuck.subList(0, Math.min(NAMED, stuck.size()))) {
       report.problem(
+          Finding.KEY_LOCKED,
           ("an unfinished transaction has locked the key '%s' for %d s; it ends when the arcs of"
                   + " all its keys are available")
               .formatted(intent.key(), intent.age().toSeconds()));
     }
     if (stuck.size() > NAMED) {
       report.problem(
+          Finding.KEY_LOCKED,
           "unfinished transactions have locked %d more keys".formatted(stuck.size() - NAMED));
     }
   }
 
   private static void checkSpace(StorageSpace space, HealthReport report) {
     if (space.level() != SpaceLevel.OK) {
-      String subject =
-          space instanceof StorageSpace.Memory ? "the data has " : "the disk is nearly full, with ";
+      boolean isMemory = space instanceof StorageSpace.Memory;
+      String subject = isMemory ? "the data has " : "the disk is nearly full, with ";
       report.problem(
+          isMemory ? Finding.MEMORY_FULL : Finding.DISK_NEARLY_FULL,
           subject + space.describeLimit() + ": writes are rejected, reads and deletes continue");
     }
     if (space instanceof StorageSpace.Memory memory && memory.isLow()) {
       report.action(
+          Finding.MEMORY_LOW,
           "the data uses %s of the memory limit of %s (store.memory-share): delete data, or increase the heap"
               .formatted(
                   StorageSpace.format(memory.usedBytes()),

@@ -5,6 +5,7 @@ import io.kringle.NodeInfo;
 import io.kringle.node.NodeStack;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.health.HealthCheck;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
@@ -12,9 +13,7 @@ import io.kringle.storage.ReadMetrics;
 import io.kringle.storage.SyncMetrics;
 import io.kringle.transport.tcp.TcpStats;
 import java.time.Instant;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Reports the storage, sockets, credentials and event loop of a process in its node's status and
@@ -30,10 +29,11 @@ record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtim
   }
 
   private NodeInfo.Vitals vitals(Health health) {
-    List<String> warnings =
-        Stream.concat(security.warnings().stream(), runtime.watch().warning().stream()).toList();
+    HealthReport report = new HealthReport();
+    security.health(report);
+    runtime.health(report);
     return new NodeInfo.Vitals(
-        HealthCheck.with(health, security.actions(), warnings),
+        HealthCheck.with(health, report),
         storage.storedBytes(),
         freeDiskBytes(),
         security.certificateExpiry());

@@ -8,6 +8,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.kringle.Finding;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.transport.tcp.SideConnections;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.channel.EventLoop;
@@ -70,6 +72,11 @@ final class NodeRuntime {
 
   EventLoopWatchdog watch() {
     return watch;
+  }
+
+  /** Adds the findings about the threads of the node. Thread-safe. */
+  void health(HealthReport report) {
+    watch().warning().ifPresent(text -> report.warning(Finding.EVENT_LOOP_BLOCKED, text));
   }
 
   /** Returns the event loop that the node's sockets and its actor share. */

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.Finding;
 import io.kringle.KringleException;
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
@@ -12,6 +13,7 @@ import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
 import io.kringle.node.files.StorageOpener;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -25,7 +27,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,16 +65,12 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     assignment = new IdAssignment(config);
   }
 
-  List<String> actions() {
+  void health(HealthReport report) {
     NodeSecurity present = security;
-    return present == null ? List.of() : present.actions();
-  }
-
-  List<String> warnings() {
-    NodeSecurity present = security;
-    return present == null
-        ? List.of()
-        : Stream.concat(reachability.warning().stream(), present.warnings().stream()).toList();
+    if (present != null) {
+      reachability.warning().ifPresent(text -> report.warning(Finding.NODE_UNREACHABLE, text));
+      present.health(report);
+    }
   }
 
   /** Returns the effective value of {@code kringle.security.mode}. */

@@ -17,6 +17,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.spi.Frontend;
@@ -26,7 +27,6 @@ import io.micrometer.core.instrument.Timer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -193,10 +193,13 @@ final class ProcessPlatform implements Platform {
         TimeUnit.NANOSECONDS);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
-        .thenApply(health -> HealthCheck.with(health, instances.actions(), instances.warnings()))
         .thenApply(
-            health ->
-                HealthCheck.with(health, List.of(), runtime.watch().warning().stream().toList()));
+            health -> {
+              HealthReport report = new HealthReport();
+              instances.health(report);
+              runtime.health(report);
+              return HealthCheck.with(health, report);
+            });
   }
 
   @Override

@@ -65,11 +65,14 @@ class GroupSecurityTest {
     String old = issue(ring, 70);
     NodeSecurity node = start(old);
     Id id = node.idWithoutData();
-    assertThat(node.actions()).singleElement().asString().contains("group 'shop' expires at");
+    assertThat(NodeSecurityTest.healthOf(node).actions())
+        .singleElement()
+        .asString()
+        .contains("group 'shop' expires at");
 
     update(node, issue(ring, 0) + revocation(ring, old));
 
-    assertThat(node.actions()).isEmpty();
+    assertThat(NodeSecurityTest.healthOf(node).actions()).isEmpty();
     assertThat(node.idWithoutData()).isEqualTo(id);
     assertThat(node.identification().revocations()).hasSize(1);
     assertThat(node.revocation()).isEmpty();
@@ -112,7 +115,10 @@ class GroupSecurityTest {
     NodeSecurity node = start(old);
 
     update(node, old + next.certificatePem());
-    assertThat(node.warnings()).singleElement().asString().contains("trusts 2 ring keys");
+    assertThat(NodeSecurityTest.healthOf(node).warnings())
+        .singleElement()
+        .asString()
+        .contains("trusts 2 ring keys");
     update(node, renewed + ring.certificatePem());
     update(node, renewed);
 

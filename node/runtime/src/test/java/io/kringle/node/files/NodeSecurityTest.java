@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.Health;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
@@ -305,22 +307,28 @@ class NodeSecurityTest {
     Instant now = Instant.now();
     Instant before = now.minus(QUARTER.minusDays(29));
     admit(Optional.empty(), QUARTER, before.minusSeconds(1));
-    assertThat(security().actions()).singleElement().asString().contains("expires at " + 2);
+    assertThat(healthOf(security()).actions())
+        .singleElement()
+        .asString()
+        .contains("expires at " + 2);
     admit(Optional.empty(), QUARTER, now.minus(QUARTER).minusSeconds(1));
-    assertThat(security().actions()).singleElement().asString().contains("has expired at");
+    assertThat(healthOf(security()).actions())
+        .singleElement()
+        .asString()
+        .contains("has expired at");
 
     admit(Optional.empty(), QUARTER);
-    assertThat(security().actions()).isEmpty();
+    assertThat(healthOf(security()).actions()).isEmpty();
   }
 
   @Test
   void warnsInLastThirdOfShortCertificateLifetime() throws IOException {
     Duration day = Duration.ofDays(1);
     admit(Optional.empty(), day);
-    assertThat(security().actions()).isEmpty();
+    assertThat(healthOf(security()).actions()).isEmpty();
 
     admit(Optional.empty(), day, Instant.now().minus(Duration.ofHours(20)));
-    assertThat(security().actions()).hasSize(1);
+    assertThat(healthOf(security()).actions()).hasSize(1);
   }
 
   @Test
@@ -372,22 +380,25 @@ class NodeSecurityTest {
     for (String invalid : List.of("oven-1", foreign, forged, valid.substring(0, 99), valid + "x")) {
       Files.writeString(file, valid + "\n\n" + invalid + "\n");
       security.refresh();
-      assertThat(security.actions()).singleElement().asString().contains("line 3 of " + file);
+      assertThat(healthOf(security).actions())
+          .singleElement()
+          .asString()
+          .contains("line 3 of " + file);
 
       Files.writeString(file, valid + "\n" + ring.revoke(key, Instant.EPOCH) + "\n");
       security.refresh();
-      assertThat(security.actions()).isEmpty();
+      assertThat(healthOf(security).actions()).isEmpty();
     }
   }
 
   @Test
   void warnsIfModeAdmitsUnauthenticatedNodes() throws IOException {
-    assertThat(security().warnings()).isEmpty();
-    assertThat(security("security.mode", "open", "advertise", "10.0.0.1:7400").warnings())
+    assertThat(healthOf(security()).warnings()).isEmpty();
+    assertThat(healthOf(security("security.mode", "open", "advertise", "10.0.0.1:7400")).warnings())
         .hasSize(1);
 
     admit(Optional.empty(), QUARTER);
-    assertThat(security("security.mode", "prefer").warnings())
+    assertThat(healthOf(security("security.mode", "prefer")).warnings())
         .singleElement()
         .asString()
         .contains("mode is prefer", "revoked nodes can join");
@@ -405,7 +416,10 @@ class NodeSecurityTest {
     String own = Files.readString(CredentialFiles.admission(data()));
     Files.writeString(CredentialFiles.trusted(data()), own + next.certificatePem());
     assertThat(security.refresh()).containsExactly(early);
-    assertThat(security.warnings()).singleElement().asString().contains("trusts 2 ring keys");
+    assertThat(healthOf(security).warnings())
+        .singleElement()
+        .asString()
+        .contains("trusts 2 ring keys");
 
     Files.delete(CredentialFiles.trusted(data()));
     security.refresh();
@@ -442,5 +456,11 @@ class NodeSecurityTest {
     assertThatThrownBy(() -> security(client, "true", ca, issuers, "token", token))
         .hasMessageContaining("both a member's certificate");
     assertThat(security("token", token).token()).isEmpty();
+  }
+
+  static Health healthOf(NodeSecurity security) {
+    HealthReport report = new HealthReport();
+    security.health(report);
+    return report.toHealth(true);
   }
 }

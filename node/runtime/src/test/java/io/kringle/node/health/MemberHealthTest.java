@@ -50,7 +50,8 @@ final class MemberHealthTest {
   @Test
   void fewerReplicasThanConfiguredAreAWarning() {
     assertThat(health(new VirtualRing(3, Map.of("replicas", 5)), 0).warnings())
-        .containsExactly("keys have 3 replicas, but kringle.replicas is 5: add nodes");
+        .containsExactly(
+            "keys have 3 replicas, but kringle.replicas is 5: add nodes [too-few-replicas]");
   }
 
   @Test
@@ -85,10 +86,11 @@ final class MemberHealthTest {
     Health health = health(ring, 0);
     assertThat(health.isReady()).isTrue();
     assertThat(health.problems()).isEmpty();
-    assertThat(health.risks()).containsExactly("replicas are missing or catching up");
+    assertThat(health.risks())
+        .containsExactly("replicas are missing or catching up [replicas-catching-up]");
     assertThat(health.warnings())
         .satisfiesExactly(
-            line -> assertThat(line).endsWith(ring.node(2).endpoint() + " is dead"),
+            line -> assertThat(line).endsWith(ring.node(2).endpoint() + " is dead [node-down]"),
             line ->
                 assertThat(line).matches("(\\d+) of the \\1 arcs on this node are degraded: .*"));
   }

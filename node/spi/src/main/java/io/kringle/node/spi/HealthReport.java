@@ -8,54 +8,15 @@ import java.util.List;
 
 /**
  * Collects what the layers of a node contribute to its {@link Health}, one line for each finding.
- * Used within one step.
+ * Each line ends with the code of its {@link Finding}. Used within one step.
  */
 public final class HealthReport {
-  private static final int MAX_SIMILAR = 20;
+  private static final int MAX_SIMILAR = 15;
 
   private final List<String> problems = new ArrayList<>();
   private final List<String> risks = new ArrayList<>();
   private final List<String> actions = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-
-  /** Reports that something does not work, or that data is lost. */
-  public void problem(String line) {
-    problems.add(line);
-  }
-
-  /**
-   * Reports that the loss of one node may now lose data or make it unavailable. A layer that cannot
-   * tell yet must report a risk too, because silence tells the operator to go on.
-   */
-  public void risk(String line) {
-    risks.add(line);
-  }
-
-  /** Adds a risk that only an operator can remove, so that no procedure waits for its end. */
-  public void lastingRisk(String line) {
-    risk(line + RingHealth.LASTING);
-  }
-
-  /**
-   * Reports something that lasts until someone acts, but is no reason to postpone a restart. The
-   * line should name the remedy.
-   */
-  public void action(String line) {
-    actions.add(line);
-  }
-
-  /** Reports the first of many similar actions, counts the rest, and names their listing. */
-  public void actions(List<String> lines, String command) {
-    lines.stream().limit(MAX_SIMILAR).forEach(this::action);
-    if (lines.size() > MAX_SIMILAR) {
-      action("%d more of this kind: see '%s'".formatted(lines.size() - MAX_SIMILAR, command));
-    }
-  }
-
-  /** Reports something that is worth knowing, but may need no action. */
-  public void warning(String line) {
-    warnings.add(line);
-  }
 
   /** Reports that something does not work, or that data is lost. */
   public void problem(Finding finding, String text) {
@@ -95,6 +56,11 @@ public final class HealthReport {
   /** Reports something that is worth knowing, but may need no action. */
   public void warning(Finding finding, String text) {
     warnings.add(finding.tag(text));
+  }
+
+  /** Returns whether a problem has been reported so far. */
+  public boolean hasProblems() {
+    return !problems.isEmpty();
   }
 
   /** Returns the health of a live node with these findings. */

@@ -2,6 +2,7 @@ package io.kringle.node.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.RingHealth;
 import java.time.Duration;
@@ -14,31 +15,33 @@ final class ReportsTest {
   @Test
   void aHealthReportKeepsTheSeverityOfEachLine() {
     HealthReport report = new HealthReport();
-    report.problem("p");
-    report.risk("r");
-    report.lastingRisk("l");
-    report.action("a");
-    report.warning("w");
+    report.problem(Finding.NODE_DOWN, "p");
+    report.risk(Finding.ARC_DEGRADED, "r");
+    report.lastingRisk(Finding.TOO_FEW_REPLICAS, "l");
+    report.action(Finding.TASKS_DEAD, "a");
+    report.warning(Finding.MIXED_VERSIONS, "w");
 
     assertThat(report.toHealth(false))
         .isEqualTo(
             new Health(
                 true,
                 false,
-                List.of("p"),
-                List.of("r", "l" + RingHealth.LASTING),
-                List.of("a"),
-                List.of("w")));
+                List.of("p [node-down]"),
+                List.of("r [arc-degraded]", "l" + RingHealth.LASTING + " [too-few-replicas]"),
+                List.of("a [tasks-dead]"),
+                List.of("w [mixed-versions]")));
+    assertThat(RingHealth.passing(report.toHealth(false).risks()))
+        .containsExactly("r [arc-degraded]");
   }
 
   @Test
   void similarActionsBeyondTheLimitAreCounted() {
     HealthReport report = new HealthReport();
-    report.actions(Collections.nCopies(23, "a"), "queue list");
+    report.actions(Finding.TASKS_DEAD, Collections.nCopies(18, "a"), "queue list");
 
     assertThat(report.toHealth(true).actions())
-        .hasSize(21)
-        .endsWith("3 more of this kind: see 'queue list'");
+        .hasSize(16)
+        .endsWith("3 more of this kind: see 'queue list' [tasks-dead]");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.Finding;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
@@ -323,9 +324,13 @@ final class CatalogServer {
     boolean isChangingLeader = isChangingLeader();
     census().report(report);
     if (!leaders.suspended().isEmpty()) {
-      report.risk("blobs are not accounted for, because a shard of their catalog is suspended");
+      report.risk(
+          Finding.BLOBS_UNACCOUNTED,
+          "blobs are not accounted for, because a shard of their catalog is suspended");
     } else if (isChangingLeader) {
-      report.risk("blobs are not yet accounted for, because a leader of their catalog changes");
+      report.risk(
+          Finding.BLOBS_UNACCOUNTED,
+          "blobs are not yet accounted for, because a leader of their catalog changes");
     }
   }
 

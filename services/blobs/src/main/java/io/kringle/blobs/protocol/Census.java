@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.Finding;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.node.spi.HealthReport;
@@ -57,18 +58,22 @@ final class Census {
         withoutCopy,
         "without a reachable copy",
         "start their holders; if those are lost, put the blobs again or delete them",
-        report::problem);
+        text -> report.problem(Finding.BLOB_UNREACHABLE, text));
     describe(
         withTooFew,
         "with too few confirmed copies",
         "if this lasts, start their holders, or add nodes or disk space",
-        report::risk);
+        text -> report.risk(Finding.BLOB_COPIES_MISSING, text));
     describe(
         withOnlyOne,
         "with only one copy",
         "add nodes, or put them again with --copies 2 or more, or delete them",
-        report::lastingRisk);
-    describe(reduced, "that want more copies than nodes remain", "add nodes", report::warning);
+        text -> report.lastingRisk(Finding.BLOB_SINGLE_COPY, text));
+    describe(
+        reduced,
+        "that want more copies than nodes remain",
+        "add nodes",
+        text -> report.warning(Finding.BLOB_COPIES_REDUCED, text));
   }
 
   private static void describe(

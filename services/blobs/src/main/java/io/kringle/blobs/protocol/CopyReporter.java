@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.Finding;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
@@ -344,14 +345,19 @@ final class CopyReporter implements Heartbeats.Listener {
     boolean mayBeCountedOn = isMember && !nodes.isSmallRing() && nodes.isCurrent(startedAt);
     long unmet = shards.values().stream().mapToLong(each -> each.duties.unmet()).sum();
     if (!hasReconciled || mayBeCountedOn) {
-      report.risk("blobs on this node have not yet been compared with their catalog");
+      report.risk(
+          Finding.BLOBS_UNACCOUNTED,
+          "blobs on this node have not yet been compared with their catalog");
     } else if (unmet > 0) {
-      report.risk("blobs of which this node must still make a durable copy: " + unmet);
+      report.risk(
+          Finding.BLOB_COPIES_MISSING,
+          "blobs of which this node must still make a durable copy: " + unmet);
     }
-    limits.shares().warning().ifPresent(report::action);
+    limits.shares().warning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
     List<BlobId> unlisted = unlisted();
     if (!unlisted.isEmpty()) {
       report.action(
+          Finding.BLOBS_UNLISTED,
           ("blobs on this node that the catalog does not list: %d, such as %s; they are deleted"
                   + " after %d days unless pinned. To keep one, restore a backup that lists it, or"
                   + " put the file blobs/ID.data of the data directory; to free it, delete its id")

@@ -1,6 +1,7 @@
 package io.kringle.caches.protocol;
 
 import io.kringle.CacheStatus;
+import io.kringle.Finding;
 import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
@@ -142,7 +143,7 @@ public final class CachesLayer implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    server.warning().ifPresent(report::action);
+    server.warning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.Finding;
 import io.kringle.common.Result;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
@@ -150,6 +151,7 @@ public final class EntitiesLayer implements Layer {
         });
     if (!blocked.isEmpty()) {
       report.warning(
+          Finding.ENTITY_BLOCKED,
           "%d durable entities have been waiting for their handlers for seconds, such as %s; a"
                   .formatted(blocked.size(), blocked.get(0))
               + " handler should send messages instead of waiting");

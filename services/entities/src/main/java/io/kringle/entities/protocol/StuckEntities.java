@@ -1,5 +1,6 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.Finding;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Scheduler;
 import io.kringle.entities.messages.EntityId;
@@ -35,6 +36,7 @@ final class StuckEntities {
     reports.forEach(
         (entity, report) ->
             health.action(
+                Finding.ENTITY_STUCK,
                 entity
                     + " is stuck, and retries until its cause is fixed: "
                     + report.problem()

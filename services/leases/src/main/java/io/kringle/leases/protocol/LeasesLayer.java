@@ -1,5 +1,6 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.Finding;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
 import io.kringle.leases.LeasesConfig;
@@ -119,7 +120,7 @@ public final class LeasesLayer implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    server.warnings().forEach(report::warning);
+    server.warnings().forEach(text -> report.warning(Finding.LEASES_RECOVERING, text));
   }
 
   @Override

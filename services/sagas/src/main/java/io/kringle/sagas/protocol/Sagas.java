@@ -1,5 +1,6 @@
 package io.kringle.sagas.protocol;
 
+import io.kringle.Finding;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSagas;
 import io.kringle.Registration;
@@ -141,7 +142,7 @@ public final class Sagas implements Layer {
                         + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
                         + " skip'")
             .toList();
-    report.actions(stuck, "saga list --state stuck");
+    report.actions(Finding.SAGA_STUCK, stuck, "saga list --state stuck");
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.kringle.tasks.protocol;
 
+import io.kringle.Finding;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.QueueMessage.TaskCounts;
 import io.kringle.tasks.messages.TaskMessage;
@@ -63,21 +65,23 @@ final class QueueStats {
     return queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList();
   }
 
-  /** Returns the conditions that last until someone acts. */
-  static List<String> actions(List<Partition> partitions) {
-    Set<String> actions = new TreeSet<>();
+  /** Reports the conditions that last until someone acts. */
+  static void health(List<Partition> partitions, HealthReport report) {
+    Set<String> dead = new TreeSet<>();
+    Set<String> idle = new TreeSet<>();
     for (Partition each : partitions) {
       TaskCounts counts = each.counts();
       String queue = "queue '" + each.queue() + "' has ";
       if (counts.dead() > 0) {
-        actions.add(
+        dead.add(
             queue + "dead tasks: see 'task list --state dead', then 'task retry' or 'task remove'");
       }
       if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
-        actions.add(queue + "due tasks but no workers: start one, or pause the queue");
+        idle.add(queue + "due tasks but no workers: start one, or pause the queue");
       }
     }
-    return List.copyOf(actions);
+    report.actions(Finding.TASKS_DEAD, List.copyOf(dead), "queue list");
+    report.actions(Finding.TASKS_WITHOUT_WORKERS, List.copyOf(idle), "queue list");
   }
 
   /** Returns the first limits found. Partitions can differ while the limits are being changed. */

@@ -322,7 +322,7 @@ public final class Tasks implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    report.actions(QueueStats.actions(leaders.map(QueueStats.Partition::of)), "queue list");
+    QueueStats.health(leaders.map(QueueStats.Partition::of), report);
   }
 
   @Override

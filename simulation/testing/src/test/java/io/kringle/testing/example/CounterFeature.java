@@ -1,5 +1,6 @@
 package io.kringle.testing.example;
 
+import io.kringle.Finding;
 import io.kringle.common.Result;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
@@ -96,7 +97,7 @@ public final class CounterFeature implements Feature {
     @Override
     public void health(HealthReport report) {
       if (counts.size() > 2) {
-        report.warning("many counters");
+        report.warning(Finding.MEMORY_LOW, "many counters");
       }
     }
   }

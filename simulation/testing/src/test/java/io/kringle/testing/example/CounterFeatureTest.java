@@ -35,7 +35,8 @@ class CounterFeatureTest {
       assertThat(ring.get(ring.node(0).metrics(), LIMIT))
           .contains(
               "# HELP kringle_counter_keys Counters on this node", "kringle_counter_keys 3.0");
-      assertThat(ring.get(ring.node(0).health(), LIMIT).warnings()).contains("many counters");
+      assertThat(ring.get(ring.node(0).health(), LIMIT).warnings())
+          .contains("many counters [memory-low]");
     }
   }
 
