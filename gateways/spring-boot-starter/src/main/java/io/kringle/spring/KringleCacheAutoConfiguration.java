@@ -54,6 +54,7 @@ public final class KringleCacheAutoConfiguration {
       BeanFactory beans) {
     return new KringleCacheManager(
         node.caches(),
+        node.clock(),
         Optional.ofNullable(mapper.getIfUnique())
             .map(DefaultMapper::adopt)
             .orElseGet(DefaultMapper::create),

@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,8 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -54,7 +59,25 @@ final class TransactionalCachingTest {
   private final TransactionTemplate transactions = new TransactionTemplate(new Transactions());
 
   @EnableCaching
+  @Import(Stock.class)
   static class Application {}
+
+  static class Stock {
+    @CachePut(cacheNames = "stock", key = "'k'")
+    public CompletableFuture<Integer> set(CompletableFuture<Integer> result) {
+      return result;
+    }
+
+    @CacheEvict(cacheNames = "stock", key = "'k'")
+    public CompletableFuture<Integer> remove(CompletableFuture<Integer> result) {
+      return result;
+    }
+
+    @CacheEvict(cacheNames = "stock", allEntries = true)
+    public CompletableFuture<Integer> removeAll(CompletableFuture<Integer> result) {
+      return result;
+    }
+  }
 
   /** Runs Spring's callbacks around a transaction without a database. */
   private static final class Transactions extends AbstractPlatformTransactionManager {
@@ -140,6 +163,65 @@ final class TransactionalCachingTest {
           commit(() -> write.accept(stock));
           assertThat(cached()).as(name).isEqualTo(99);
         });
+  }
+
+  /** Returns a step that completes the method's future with 99 on another thread. */
+  private static Runnable call(UnaryOperator<CompletableFuture<Integer>> method) {
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    var unused = method.apply(result);
+    return () -> CompletableFuture.runAsync(() -> result.complete(99)).join();
+  }
+
+  @Test
+  void anAsynchronousPutDuringItsTransactionLastsOnlyIfThatCommits() {
+    Runnable body =
+        () -> {
+          call(context.getBean(Stock.class)::set).run();
+          assertThat(cached()).isEqualTo(99);
+          assertThat(cachedForOthers()).isNull();
+        };
+    rollBack(body);
+    assertThat(cached()).isNull();
+    commit(body);
+    assertThat(cached()).isEqualTo(99);
+  }
+
+  @Test
+  void anAsynchronousPutAfterItsTransactionLastsOnlyIfThatCommitted() {
+    AtomicReference<Runnable> completion = new AtomicReference<>();
+    Runnable body = () -> completion.set(call(context.getBean(Stock.class)::set));
+    rollBack(body);
+    completion.get().run();
+    assertThat(cached()).isNull();
+    commit(body);
+    completion.get().run();
+    assertThat(cached()).isEqualTo(99);
+  }
+
+  @Test
+  void anAsynchronousEvictionAlsoRemovesWhatOthersLoadedBeforeTheCommit() {
+    Stock methods = context.getBean(Stock.class);
+    for (var eviction :
+        List.<UnaryOperator<CompletableFuture<Integer>>>of(methods::remove, methods::removeAll)) {
+      commit(
+          () -> {
+            call(eviction).run();
+            CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
+          });
+      assertThat(cached()).isNull();
+    }
+  }
+
+  @Test
+  void aCacheThatIsKeptFromARolledBackTransactionGoesOnCaching() {
+    AtomicReference<Cache> kept = new AtomicReference<>();
+    rollBack(() -> kept.set(context.getBean(CacheManager.class).getCache("stock")));
+    stock.put("k", 10);
+
+    kept.get().put("k", 11);
+    assertThat(cached()).isIn(null, 11);
+    kept.get().put("k", 12);
+    assertThat(cached()).isEqualTo(12);
   }
 
   @Test

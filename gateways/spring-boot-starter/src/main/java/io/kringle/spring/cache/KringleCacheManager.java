@@ -3,6 +3,7 @@ package io.kringle.spring.cache;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCaches;
+import io.kringle.KringleClock;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class KringleCacheManager implements CacheManager {
           KringleCacheManager.class.getClassLoader());
 
   private final KringleCaches ring;
+  private final KringleClock clock;
   private final ObjectMapper mapper;
   private final KringleCacheProperties properties;
   private final CachedMethods methods;
@@ -37,11 +39,13 @@ public final class KringleCacheManager implements CacheManager {
   /** Creates a manager whose caches convert values to JSON with the given mapper. */
   public KringleCacheManager(
       KringleCaches ring,
+      KringleClock clock,
       ObjectMapper mapper,
       KringleCacheProperties properties,
       CachedMethods methods,
       Optional<MeterRegistry> meters) {
     this.ring = ring;
+    this.clock = clock;
     this.mapper = mapper;
     this.properties = properties;
     this.methods = methods;
@@ -50,7 +54,8 @@ public final class KringleCacheManager implements CacheManager {
 
   @Override
   public Cache getCache(String name) {
-    return caches.computeIfAbsent(name, this::create);
+    Cache cache = caches.computeIfAbsent(name, this::create);
+    return cache instanceof TransactionAwareCache aware ? aware.forCaller() : cache;
   }
 
   private Cache create(String name) {
@@ -61,7 +66,11 @@ public final class KringleCacheManager implements CacheManager {
     Failures failures = new Failures(name, properties.throwFailures(), outageEndNanos);
     RingCache cache =
         new RingCache(
-            name, ring.cache(properties.nameInRing(name), Cached.class, options), types, failures);
+            name,
+            ring.cache(properties.nameInRing(name), Cached.class, options),
+            types,
+            failures,
+            clock);
     meters.ifPresent(registry -> new CacheMeters(cache, ring, failures).bindTo(registry));
     return HAS_TRANSACTIONS && properties.transactionAware()
         ? new TransactionAwareCache(cache, values, failures)

@@ -1,17 +1,22 @@
 package io.kringle.spring.cache;
 
+import io.kringle.KringleException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The changes of one Spring transaction to one cache. Holds the text of each key and a copy of each
- * value, because the caller may go on to change them. Confined to the transaction's thread.
+ * value, because the caller may go on to change them. Confined to the transaction's thread, apart
+ * from {@link Call}.
  */
 final class PendingChanges implements TransactionSynchronization {
   /** Beyond this, the changes are forgotten and the cache is cleared, which is always safe. */
@@ -24,6 +29,15 @@ final class PendingChanges implements TransactionSynchronization {
 
   /** The keys whose shared entries may hold uncommitted data. */
   private final Set<String> loaded = new HashSet<>();
+
+  /** The changes from other threads, at most one for each {@link Call}. Guarded by this. */
+  private final List<Runnable> handedOver = new ArrayList<>();
+
+  /** Guarded by this. */
+  private boolean hasEnded;
+
+  /** Counts the rollbacks, also to a savepoint. Guarded by this. */
+  private int rollbacks;
 
   private boolean clears;
   private boolean hasOverflowed;
@@ -43,12 +57,22 @@ final class PendingChanges implements TransactionSynchronization {
     for (TransactionSynchronization each :
         TransactionSynchronizationManager.getSynchronizations()) {
       if (each instanceof PendingChanges pending && pending.shared == shared) {
+        pending.takeOver();
         return pending;
       }
     }
     PendingChanges pending = new PendingChanges(shared);
     TransactionSynchronizationManager.registerSynchronization(pending);
     return pending;
+  }
+
+  synchronized Call newCall() {
+    return new Call(rollbacks);
+  }
+
+  private synchronized void takeOver() {
+    handedOver.forEach(Runnable::run);
+    handedOver.clear();
   }
 
   /** Returns whether the transaction has changed the key, and so must not use the shared entry. */
@@ -61,15 +85,14 @@ final class PendingChanges implements TransactionSynchronization {
   }
 
   void put(Object key, Cached copy) {
-    add(key, Optional.of(copy));
+    add(CacheKeys.of(key), Optional.of(copy));
   }
 
   void evict(Object key) {
-    add(key, Optional.empty());
+    add(CacheKeys.of(key), Optional.empty());
   }
 
-  private void add(Object key, Optional<Cached> value) {
-    String text = CacheKeys.of(key);
+  void add(String text, Optional<Cached> value) {
     if (!hasOverflowed) {
       changes.put(text, value);
       limit();
@@ -99,7 +122,8 @@ final class PendingChanges implements TransactionSynchronization {
     distrustValues();
   }
 
-  private void distrustValues() {
+  private synchronized void distrustValues() {
+    rollbacks++;
     changes.replaceAll((text, change) -> Optional.empty());
     loaded.forEach(text -> changes.put(text, Optional.empty()));
   }
@@ -109,6 +133,7 @@ final class PendingChanges implements TransactionSynchronization {
    */
   @Override
   public void afterCommit() {
+    takeOver();
     apply();
   }
 
@@ -122,7 +147,16 @@ final class PendingChanges implements TransactionSynchronization {
     if (status != STATUS_COMMITTED) {
       distrustValues();
     }
-    apply();
+    synchronized (this) {
+      hasEnded = true;
+      takeOver();
+    }
+    try {
+      apply();
+    } catch (KringleException failure) {
+      changes.keySet().forEach(shared.stale::evict);
+      throw failure;
+    }
   }
 
   private void apply() {
@@ -137,6 +171,35 @@ final class PendingChanges implements TransactionSynchronization {
       change
           .getValue()
           .ifPresentOrElse(value -> shared.putText(text, value), () -> shared.evictText(text));
+    }
+  }
+
+  /** A call that began in this transaction, and may end elsewhere or later. Thread-safe. */
+  final class Call {
+    private final int rollbacksAtStart;
+
+    private Call(int rollbacksAtStart) {
+      this.rollbacksAtStart = rollbacksAtStart;
+    }
+
+    boolean beganIn(@Nullable PendingChanges transaction) {
+      return transaction == PendingChanges.this;
+    }
+
+    boolean isRolledBack() {
+      synchronized (PendingChanges.this) {
+        return rollbacks != rollbacksAtStart;
+      }
+    }
+
+    /** Has the transaction's thread make a change. Returns false if the transaction has ended. */
+    boolean handOver(Consumer<PendingChanges> change) {
+      synchronized (PendingChanges.this) {
+        if (!hasEnded) {
+          handedOver.add(() -> change.accept(PendingChanges.this));
+        }
+        return !hasEnded;
+      }
     }
   }
 }

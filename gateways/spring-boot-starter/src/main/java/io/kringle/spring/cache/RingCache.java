@@ -1,6 +1,7 @@
 package io.kringle.spring.cache;
 
 import io.kringle.KringleCache;
+import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,17 +21,24 @@ import org.springframework.util.ReflectionUtils;
 final class RingCache implements Cache {
   final LongAdder hits = new LongAdder();
   final LongAdder misses = new LongAdder();
+  final StaleEntries stale;
 
   private final String name;
   private final KringleCache<Cached> cache;
   private final AllowedTypes types;
   private final Failures failures;
 
-  RingCache(String name, KringleCache<Cached> cache, AllowedTypes types, Failures failures) {
+  RingCache(
+      String name,
+      KringleCache<Cached> cache,
+      AllowedTypes types,
+      Failures failures,
+      KringleClock clock) {
     this.name = name;
     this.cache = cache;
     this.types = types;
     this.failures = failures;
+    stale = new StaleEntries(cache, clock);
   }
 
   @Override
@@ -191,6 +199,7 @@ final class RingCache implements Cache {
       try {
         failures.await(cache.invalidate(text));
       } catch (KringleException oldValueMayRemain) {
+        stale.evict(text);
         failure.addSuppressed(oldValueMayRemain);
       }
       failures.tolerate(failure);
@@ -229,7 +238,12 @@ final class RingCache implements Cache {
   }
 
   boolean evictText(String text) {
-    return failures.watch(cache.invalidate(text)).await();
+    try {
+      return failures.watch(cache.invalidate(text)).await();
+    } catch (KringleException failure) {
+      stale.evict(text);
+      throw failure;
+    }
   }
 
   @Override
@@ -239,6 +253,11 @@ final class RingCache implements Cache {
 
   @Override
   public boolean invalidate() {
-    return failures.watch(cache.clear()).await() > 0;
+    try {
+      return failures.watch(cache.clear()).await() > 0;
+    } catch (KringleException failure) {
+      stale.clear();
+      throw failure;
+    }
   }
 }

@@ -2,8 +2,11 @@ package io.kringle.spring.cache;
 
 import io.kringle.KringleException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -17,10 +20,41 @@ final class TransactionAwareCache implements Cache {
   private final CacheValues values;
   private final Failures failures;
 
+  /** Used up by the first change, because an application may keep this object for other work. */
+  private final AtomicReference<PendingChanges.@Nullable Call> call = new AtomicReference<>();
+
   TransactionAwareCache(RingCache shared, CacheValues values, Failures failures) {
     this.shared = shared;
     this.values = values;
     this.failures = failures;
+  }
+
+  /**
+   * Returns a view that remembers the caller's transaction, if there is one. Spring asks for the
+   * cache when a method is called, but changes it on the thread that completes the method's future.
+   */
+  Cache forCaller() {
+    PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
+    if (pending == null) {
+      return this;
+    }
+    TransactionAwareCache view = new TransactionAwareCache(shared, values, failures);
+    view.call.set(pending.newCall());
+    return view;
+  }
+
+  /** Returns the call of this view, unless it ends in the transaction in which it began. */
+  private PendingChanges.@Nullable Call takeCall(@Nullable PendingChanges current) {
+    PendingChanges.Call taken = call.getAndSet(null);
+    return taken == null || (taken.beganIn(current) && !taken.isRolledBack()) ? null : taken;
+  }
+
+  /** Repeats an eviction when the transaction of this view's call ends. */
+  private void repeatInCall(@Nullable PendingChanges current, Consumer<PendingChanges> eviction) {
+    PendingChanges.Call origin = takeCall(current);
+    if (origin != null) {
+      origin.handOver(eviction);
+    }
   }
 
   @Override
@@ -92,11 +126,23 @@ final class TransactionAwareCache implements Cache {
   @Override
   public void put(Object key, @Nullable Object value) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
-    if (pending == null) {
+    PendingChanges.Call origin = takeCall(pending);
+    if (origin != null
+        && (handOver(origin, key, pending == null ? copyOf(new Cached(value)) : null)
+            || origin.isRolledBack())) {
+      // The write may not have been part of that transaction, so the old value must go in any case.
+      evict(key);
+    } else if (pending == null) {
       shared.put(key, value);
     } else {
       defer(pending, key, value);
     }
+  }
+
+  private static boolean handOver(PendingChanges.Call origin, Object key, @Nullable Cached copy) {
+    String text = CacheKeys.of(key);
+    return origin.handOver(
+        changes -> changes.add(text, Optional.ofNullable(origin.isRolledBack() ? null : copy)));
   }
 
   @Override
@@ -144,6 +190,8 @@ final class TransactionAwareCache implements Cache {
   @Override
   public void evict(Object key) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
+    String text = CacheKeys.of(key);
+    repeatInCall(pending, changes -> changes.add(text, Optional.empty()));
     if (pending == null) {
       shared.evict(key);
     } else {
@@ -164,6 +212,7 @@ final class TransactionAwareCache implements Cache {
   @Override
   public void clear() {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
+    repeatInCall(pending, PendingChanges::clear);
     if (pending == null) {
       shared.clear();
     } else {

@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ final class RingCacheTest {
   private CacheManager manager(int node, Map<String, String> properties) {
     return new KringleCacheManager(
         ring.node(node).caches(),
+        ring.node(node).clock(),
         DefaultMapper.create(),
         new Binder(new MapConfigurationPropertySource(properties))
             .bindOrCreate("", KringleCacheProperties.class),
@@ -271,6 +273,27 @@ final class RingCacheTest {
     run(30);
     cache.put("k", 5);
     assertThat(cache.get("k", () -> -1)).isEqualTo(5);
+  }
+
+  @Test
+  void anOldValueThatAnOutageHasLeftIsRemovedAfterIt() {
+    Cache cleared = manager(1, Map.of()).getCache("d");
+    cleared.put("k", 1);
+    cache.put("written", 1);
+    cache.put("evicted", 1);
+    cache.put("untouched", 1);
+    ring.crash(0);
+    cache.get("written");
+    cache.put("written", 2);
+    assertThatThrownBy(() -> cache.evict("evicted")).isInstanceOf(KringleException.class);
+    assertThatThrownBy(cleared::clear).isInstanceOf(KringleException.class);
+    run(30);
+    ring.restart(0);
+    run(30);
+
+    assertThat(other.get("untouched")).isNotNull();
+    assertThat(Arrays.asList(other.get("written"), other.get("evicted"), cleared.get("k")))
+        .containsOnlyNulls();
   }
 
   @Test
