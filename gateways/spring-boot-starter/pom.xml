@@ -69,7 +69,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
       <exclusions>
         <!-- Its Jackson modules would change the mappers of the tests. -->
         <exclusion>

@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -82,6 +83,12 @@ public final class KringleSessionAutoConfiguration {
         DurationStyle.detectAndParse(timeout, ChronoUnit.SECONDS),
         packages,
         loader);
+  }
+
+  /** Replaces Spring Session's filter, which keeps its registration and its cookie settings. */
+  @Bean
+  static BeanPostProcessor kringleSessionFilter() {
+    return new SessionFilterReplacer();
   }
 
   /** Spring Security's default registry knows only the sessions of one instance, and no expiry. */

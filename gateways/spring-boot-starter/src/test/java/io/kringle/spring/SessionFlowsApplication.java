@@ -1,5 +1,6 @@
 package io.kringle.spring;
 
+import io.kringle.testkit.Await;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;
@@ -13,8 +14,13 @@ import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.Pattern;
 import java.io.Serializable;
 import java.security.Principal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.hibernate.validator.constraints.ISBN;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -27,12 +33,14 @@ import org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguratio
 import org.springframework.boot.autoconfigure.web.servlet.error.ErrorMvcAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.authentication.session.SessionFixationProtectionEvent;
 import org.springframework.security.web.csrf.CsrfToken;
 import org.springframework.security.web.session.HttpSessionEventPublisher;
 import org.springframework.stereotype.Controller;
@@ -59,6 +67,9 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 })
 @Import({SessionFlowsApplication.Pages.class, SessionFlowsApplication.Wizard.class})
 class SessionFlowsApplication {
+  /** The session of the last request for {@code /keep}. */
+  static volatile HttpSession kept;
+
   record Signup(
       @Email String email,
       @Pattern(regexp = "[a-z]+") String name,
@@ -133,6 +144,7 @@ class SessionFlowsApplication {
   static class Pages {
     private final Visits visits;
     private final Endings endings;
+    private static final Phaser TWINS = new Phaser(2);
 
     Pages(Visits visits, Endings endings) {
       this.visits = visits;
@@ -211,6 +223,61 @@ class SessionFlowsApplication {
             session.setAttribute("cart", new AtomicInteger(3));
             async.dispatch("/visits");
           });
+    }
+
+    @GetMapping("/renew/unflushed")
+    void renewAndStoreWithoutABody(HttpServletRequest request, HttpServletResponse response) {
+      request.changeSessionId();
+      request.getSession().setAttribute("invalid", new Object());
+    }
+
+    @GetMapping("/complete")
+    void changeAndComplete(HttpServletRequest request, HttpServletResponse response) {
+      String change = request.getParameter("change");
+      AsyncContext async = request.startAsync();
+      HttpServletRequest later = (HttpServletRequest) async.getRequest();
+      // The delay lets the filters return first.
+      CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
+          .execute(
+              () -> {
+                try {
+                  switch (change) {
+                    case "set" -> later.getSession().setAttribute("cart", new AtomicInteger(3));
+                    case "add" -> add(later.getSession());
+                    default -> later.changeSessionId();
+                  }
+                } finally {
+                  async.complete();
+                }
+              });
+    }
+
+    @GetMapping("/keep")
+    void keep(HttpSession session, HttpServletResponse response) {
+      kept = session;
+    }
+
+    @GetMapping("/timeout")
+    @ResponseBody
+    String shortenTimeout(HttpSession session) {
+      session.setMaxInactiveInterval(3);
+      return add(session);
+    }
+
+    @GetMapping("/slow")
+    @ResponseBody
+    String outlastTimeout(HttpSession session) {
+      Instant end = Instant.now().plusSeconds(session.getMaxInactiveInterval());
+      Await.await().until(() -> Instant.now().isAfter(end));
+      return add(session);
+    }
+
+    /** Holds two logins after Spring Security has counted, and before it registers them. */
+    @EventListener
+    void meet(SessionFixationProtectionEvent login) throws InterruptedException, TimeoutException {
+      if (login.getAuthentication().getName().equals("twin")) {
+        TWINS.awaitAdvanceInterruptibly(TWINS.arrive(), 1, TimeUnit.MINUTES);
+      }
     }
 
     @GetMapping("/end")

@@ -3,19 +3,23 @@ package io.kringle.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import io.kringle.spring.session.KringleSessionRepository;
 import io.kringle.testkit.Await;
 import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -109,6 +113,75 @@ final class SessionFlowsTest {
   }
 
   @Test
+  void aRejectedAttributeAfterAChangeOfTheIdKeepsTheSessionWithoutAnErrorPage() {
+    try (var instance =
+        application()
+            .sources(SharedSessions.class)
+            .initializers(
+                context ->
+                    context.addBeanFactoryPostProcessor(
+                        beans ->
+                            ((BeanDefinitionRegistry) beans)
+                                .removeBeanDefinition("errorPageCustomizer")))
+            .run()) {
+      Site site = new Site(List.of(instance));
+      site.new Browser().get("/cart", "/renew/unflushed", "/cart");
+
+      assertThat(site.responses.get(1)).startsWith("500 <!doctype html>");
+      assertThat(site.responses).endsWith("200 xx");
+    }
+  }
+
+  @Test
+  void anAsynchronousRequestThatCompletesOnAnotherThreadKeepsItsChanges() {
+    assertThat(
+            compare(
+                site -> {
+                  for (String change : List.of("set", "add", "renew")) {
+                    site.new Browser().get("/cart", "/complete?change=" + change, "/cart");
+                  }
+                  site.new Browser().get("/complete?change=set", "/cart");
+                }))
+        .containsSubsequence("200 xxxx", "200 xxx", "200 xx", "200 xxxx");
+  }
+
+  @Test
+  void anAttributeThatIsSetAfterItsRequestIsKept() {
+    assertThat(
+            compare(
+                site -> {
+                  Site.Browser browser = site.new Browser();
+                  browser.get("/keep");
+                  SessionFlowsApplication.kept.setAttribute("cart", new AtomicInteger(3));
+                  browser.get("/cart");
+                }))
+        .endsWith("200 xxxx");
+  }
+
+  @Test
+  void aSessionDoesNotExpireDuringARequestButAfterIt() {
+    Site site = new Site(shared);
+    site.new Browser().get("/keep", "/timeout", "/slow", "/cart");
+
+    assertThat(site.responses).endsWith("200 xx", "200 xxx");
+    KringleSessionRepository sessions = shared.get(0).getBean(KringleSessionRepository.class);
+    Await.await().until(() -> sessions.findById(SessionFlowsApplication.kept.getId()) == null);
+  }
+
+  @Test
+  void concurrentLoginsPassALimitOfOneSessionAsOnTomcat() {
+    assertThat(
+            compare(
+                site -> {
+                  Runnable login = () -> site.new Browser().logIn("/strict/login", "twin");
+                  var other = CompletableFuture.runAsync(login, task -> new Thread(task).start());
+                  login.run();
+                  Await.join(other);
+                }))
+        .containsExactly("302 /", "302 /");
+  }
+
+  @Test
   void aSessionScopedBeanKeepsItsState() {
     assertThat(compare(site -> site.new Browser().get("/visits", "/visits", "/end", "/visits")))
         .containsSubsequence("200 visit 2", "200 visit 1");
@@ -177,7 +250,7 @@ final class SessionFlowsTest {
   /** Sends each recorded request to the next instance. */
   private static final class Site {
     private final List<ConfigurableApplicationContext> instances;
-    private final List<String> responses = new ArrayList<>();
+    private final List<String> responses = new CopyOnWriteArrayList<>();
 
     Site(List<ConfigurableApplicationContext> instances) {
       this.instances = instances;

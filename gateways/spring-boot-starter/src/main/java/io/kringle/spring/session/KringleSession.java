@@ -38,6 +38,14 @@ public final class KringleSession implements Session {
   private static final String DESTRUCTION_CALLBACK =
       "org.springframework.web.context.request.ServletRequestAttributes.DESTRUCTION_CALLBACK.";
 
+  /**
+   * The attribute through which {@link SessionRequest} reaches the copy behind Spring's wrapper.
+   */
+  static final String SELF = KringleSession.class.getName();
+
+  /** A shorter request keeps the time of its start, which saves a second write. */
+  private static final Duration ACCESS_PRECISION = Duration.ofMillis(250);
+
   private final SessionRecords records;
   private final AttributeCodec codec;
 
@@ -56,6 +64,10 @@ public final class KringleSession implements Session {
   /** Holds the current times, and the attributes as they were loaded. */
   private StoredSession state;
 
+  /** Holds the times as this copy has last read or written them. */
+  private StoredSession written;
+
+  private boolean writesThrough;
   private boolean isNew;
   private boolean isAccessChanged;
   private boolean isTimeoutChanged;
@@ -66,6 +78,7 @@ public final class KringleSession implements Session {
     this.codec = codec;
     this.id = id;
     this.state = state;
+    written = state;
     this.isNew = isNew;
   }
 
@@ -78,17 +91,18 @@ public final class KringleSession implements Session {
    * Changes the id in the store at once, and blocks for that. If the change waited for the next
    * save, invalidating the session before then would leave the old id valid.
    *
-   * @throws KringleException if the store fails; the session may then have ended
+   * @throws KringleException if the store fails; the session may have ended only if the outcome of
+   *     the write is unknown
    */
   @Override
   public String changeSessionId() {
     String freshId = SessionRecords.newId();
     write(
         () -> {
-          if (!isNew) {
-            records.move(id, freshId);
-          }
+          String oldId = id;
+          Optional<String> principal = isNew ? Optional.empty() : records.move(oldId, freshId);
           id = freshId;
+          principal.ifPresent(name -> records.reindex(name, oldId, freshId));
         });
     return freshId;
   }
@@ -97,7 +111,7 @@ public final class KringleSession implements Session {
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   @Override
   public <T> @Nullable T getAttribute(String name) {
-    return (T) locked(() -> value(name)).orElse(null);
+    return (T) (name.equals(SELF) ? this : locked(() -> value(name)).orElse(null));
   }
 
   @Override
@@ -121,6 +135,7 @@ public final class KringleSession implements Session {
           if (value == null || held == null || held.orElse(null) != value) {
             changedNames.add(name);
           }
+          saveIfWritingThrough();
         });
   }
 
@@ -149,10 +164,11 @@ public final class KringleSession implements Session {
   public void setLastAccessedTime(Instant time) {
     write(
         () -> {
-          boolean isUrgent = !isNew && state.expiresSoonAfter(time);
+          boolean isUrgent = !isNew && written.expiresSoonAfter(time);
           if (isUrgent) {
             records.update(
                 id, new Changes(time, Optional.empty(), Map.of(), Optional.empty())::applyTo);
+            written = written.withTimes(time, written.timeout());
           }
           state = state.withTimes(time, state.timeout());
           isAccessChanged = !isUrgent;
@@ -170,12 +186,42 @@ public final class KringleSession implements Session {
         () -> {
           state = state.withTimes(state.accessed(), timeout);
           isTimeoutChanged = true;
+          saveIfWritingThrough();
         });
   }
 
   @Override
   public boolean isExpired() {
     return locked(() -> state.isExpired());
+  }
+
+  /** Records that a request still uses the session. Skips a copy that another thread is writing. */
+  void keepAlive() {
+    if (lock.tryLock()) {
+      try {
+        Instant now = Instant.now();
+        if (now.isAfter(state.accessed().plus(ACCESS_PRECISION))) {
+          setLastAccessedTime(now);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** Makes each later change save itself, because Spring may not save this copy again. */
+  void writeThrough() {
+    write(() -> writesThrough = true);
+  }
+
+  /** Never creates the session, because the request may have invalidated it. */
+  void saveIfWritingThrough() {
+    write(
+        () -> {
+          if (writesThrough && !isNew) {
+            save();
+          }
+        });
   }
 
   /** Returns whether this save has created the session. */
@@ -196,10 +242,7 @@ public final class KringleSession implements Session {
         });
   }
 
-  /**
-   * Lets the save for the error page succeed. Spring sends the cookie only after a save, so the
-   * user would otherwise lose a session whose id this request has changed.
-   */
+  /** Lets later saves succeed, such as that for the error page. */
   private void discardAttributeChanges() {
     if (!isNew) {
       values.clear();
@@ -227,6 +270,7 @@ public final class KringleSession implements Session {
     // Spring saves a session several times in one request.
     changed.forEach((name, bytes) -> snapshots.compute(name, (same, old) -> bytes.orElse(null)));
     changedNames.clear();
+    written = state;
     isNew = false;
     isAccessChanged = false;
     isTimeoutChanged = false;

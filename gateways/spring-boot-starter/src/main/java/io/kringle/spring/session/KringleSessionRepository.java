@@ -97,6 +97,7 @@ public final class KringleSessionRepository
     return new KringleSession(records, codec, id, stored, false);
   }
 
+  /** Ends a session, also if it has been given another id within the last hour. */
   @Override
   public void deleteById(String id) {
     records

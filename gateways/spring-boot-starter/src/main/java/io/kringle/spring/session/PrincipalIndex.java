@@ -39,8 +39,12 @@ final class PrincipalIndex {
         .await();
   }
 
-  void remove(String principal, String id) {
-    store.delete(key(principal, id)).await();
+  void expire(String principal, String id, Duration time) {
+    store.expire(key(principal, id), time).await();
+  }
+
+  void remove(String principal, String hashOfId) {
+    store.delete(prefixOf(principal) + hashOfId).await();
   }
 
   List<String> idsOf(String principal) {

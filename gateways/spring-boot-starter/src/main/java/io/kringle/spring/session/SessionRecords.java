@@ -13,12 +13,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -30,6 +34,11 @@ import java.util.regex.Pattern;
  */
 final class SessionRecords {
   private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
+
+  /** Starts the record of an old id, which holds the hash of the next id and grants no access. */
+  private static final char POINTER = '>';
+
+  private static final Duration POINTER_LIFETIME = Duration.ofHours(1);
 
   private final KringleStore store;
   private final String prefix;
@@ -46,47 +55,76 @@ final class SessionRecords {
   }
 
   Optional<StoredSession> find(String id) {
-    return ID.matcher(id).matches() ? live(store.get(key(id)).await().value()) : Optional.empty();
+    return ID.matcher(id).matches() ? live(read(hash(id))) : Optional.empty();
   }
 
+  private Optional<byte[]> read(String hash) {
+    return store.get(prefix + hash).await().value();
+  }
+
+  /** Lists a session under its old id only while the index does not show its new one. */
   Map<String, StoredSession> findByPrincipal(String principal) {
     Map<String, StoredSession> found = new HashMap<>();
+    Set<String> visited = new HashSet<>();
+    Map<String, String> moved = new HashMap<>();
     for (String id : index.idsOf(principal)) {
-      find(id)
-          .filter(session -> session.principal().equals(principal))
-          .ifPresent(session -> found.put(id, session));
+      Optional<byte[]> value = read(hash(id));
+      visited.add(hash(id));
+      live(value).ifPresent(session -> found.put(id, session));
+      successor(value).ifPresent(next -> moved.put(id, next));
     }
+    moved.forEach(
+        (id, first) -> {
+          Optional<String> next = Optional.of(first);
+          while (next.isPresent() && visited.add(next.get())) {
+            Optional<byte[]> value = read(next.get());
+            live(value).ifPresent(session -> found.put(id, session));
+            next = successor(value);
+          }
+        });
+    found.values().removeIf(session -> !session.principal().equals(principal));
     return found;
   }
 
-  /** Returns the session to the one caller that has ended it. */
+  /** Ends a session, also if it has a new id. Returns it to the one caller that has ended it. */
   Optional<StoredSession> delete(String id) {
-    if (!ID.matcher(id).matches()) {
-      return Optional.empty();
+    Set<String> visited = new HashSet<>();
+    Optional<String> next = ID.matcher(id).matches() ? Optional.of(hash(id)) : Optional.empty();
+    while (next.isPresent() && visited.add(next.get())) {
+      String hash = next.get();
+      Optional<byte[]> last =
+          replace(hash, value -> successor(value).isPresent() ? Update.none() : Update.delete());
+      next = successor(last);
+      if (next.isEmpty()) {
+        principalOf(live(last)).ifPresent(principal -> index.remove(principal, hash));
+        return live(last);
+      }
     }
-    AtomicReference<Optional<StoredSession>> last = new AtomicReference<>(Optional.empty());
+    return Optional.empty();
+  }
+
+  /** Updates a record, and returns the value on which the final decision was made. */
+  private Optional<byte[]> replace(String hash, Function<Optional<byte[]>, Update<byte[]>> change) {
+    AtomicReference<Optional<byte[]>> last = new AtomicReference<>(Optional.empty());
     store
         .update(
-            key(id),
+            prefix + hash,
             value -> {
-              last.set(live(value));
-              return Update.delete();
+              last.set(value);
+              return change.apply(value);
             })
         .await();
-    Optional<StoredSession> ended = Objects.requireNonNull(last.get());
-    ended
-        .map(StoredSession::principal)
-        .filter(principal -> !principal.isEmpty())
-        .ifPresent(principal -> index.remove(principal, id));
-    return ended;
+    return Objects.requireNonNull(last.get());
   }
 
   void create(String id, StoredSession session) {
-    StoredSession indexed =
-        session.needsIndexing() ? session.withIndexedUntil(extendIndex(id, session)) : session;
+    put(id, session.needsIndexing() ? session.withIndexedUntil(extendIndex(id, session)) : session);
+  }
+
+  private void put(String id, StoredSession session) {
     awaitWrite(
-        store.put(key(id), indexed.encode(), WriteCondition.NONE, indexed.timeToLive()),
-        () -> Optional.of(indexed));
+        store.put(key(id), session.encode(), WriteCondition.NONE, session.timeToLive()),
+        () -> Optional.of(session));
   }
 
   /** Applies a change to the latest state of a session, unless the session has ended. */
@@ -129,11 +167,50 @@ final class SessionRecords {
   }
 
   /**
-   * Gives a session a fresh id, unless the session has ended. The old record goes first: a failure
-   * in between ends the session, and never leaves it with two ids.
+   * Gives a session a fresh id, unless the session has ended. The copy is written first, and nobody
+   * knows its id until a pointer to it has replaced the old record. So the session never has two
+   * ids, and a concurrent deletion either prevents the move or follows the pointer.
+   *
+   * @return the user of the moved session, for {@link #reindex}
    */
-  void move(String id, String freshId) {
-    delete(id).ifPresent(session -> create(freshId, session.withIndexedUntil(Instant.EPOCH)));
+  Optional<String> move(String id, String freshId) {
+    byte[] pointer = (POINTER + hash(freshId)).getBytes(UTF_8);
+    AtomicBoolean isCopied = new AtomicBoolean();
+    Optional<byte[]> last =
+        replace(
+            hash(id),
+            value -> {
+              Optional<StoredSession> session = live(value);
+              if (session.isEmpty()) {
+                return Update.none();
+              }
+              isCopied.set(true);
+              put(freshId, session.get().withIndexedUntil(Instant.EPOCH));
+              return Update.set(pointer).withTimeToLive(POINTER_LIFETIME);
+            });
+    Optional<StoredSession> moved = live(last);
+    if (moved.isEmpty() && isCopied.get()) {
+      delete(freshId);
+    }
+    return principalOf(moved);
+  }
+
+  /** Lists a moved session under its fresh id. */
+  void reindex(String principal, String id, String freshId) {
+    update(freshId, UnaryOperator.identity());
+    // A scan in progress may have passed the new entry, and then needs the old one.
+    index.expire(principal, id, Duration.ofMinutes(1));
+  }
+
+  private static Optional<String> principalOf(Optional<StoredSession> session) {
+    return session.map(StoredSession::principal).filter(principal -> !principal.isEmpty());
+  }
+
+  /** Returns the hash of the next id if the value is a pointer. */
+  private static Optional<String> successor(Optional<byte[]> value) {
+    return value
+        .filter(bytes -> bytes.length > 0 && bytes[0] == POINTER)
+        .map(bytes -> new String(bytes, 1, bytes.length - 1, UTF_8));
   }
 
   /** The store may remove an expired record late, so the session's own times count too. */

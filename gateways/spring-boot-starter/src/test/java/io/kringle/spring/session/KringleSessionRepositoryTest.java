@@ -273,14 +273,44 @@ final class KringleSessionRepositoryTest {
 
     assertThat(sessions.findById(id)).isNull();
     assertThat(find(changed).getAttributeNames()).containsOnly("user", "cart", "role");
-    assertThat(onlyRecord().timeToLive()).isPresent();
+    assertThat(records())
+        .hasSize(2)
+        .allMatch(entry -> entry.timeToLive().isPresent())
+        .noneMatch(entry -> entry.text().orElse("").contains(changed));
+  }
+
+  @Test
+  void aLogoutThatStillHasAnOldIdEndsTheSession() {
+    String id = loginAs("ada");
+    KringleSession other = find(id);
+    other.changeSessionId();
+    String latest = other.changeSessionId();
+
+    sessions.deleteById(id);
+
+    assertThat(sessions.findById(latest)).isNull();
+    assertThat(sessions.findByPrincipalName("ada")).isEmpty();
+  }
+
+  @Test
+  void deletingTheSessionsOfAUserEndsOneWhoseIdIsChanging() {
+    for (int round = 0; round < 30; round++) {
+      KringleSession other = find(loginAs("ada"));
+      var changed = CompletableFuture.supplyAsync(other::changeSessionId);
+
+      sessions.findByPrincipalName("ada").keySet().forEach(sessions::deleteById);
+
+      assertThat(sessions.findById(Await.join(changed))).isNull();
+    }
   }
 
   @Test
   void invalidatingRightAfterAChangeOfTheIdEndsBothIds() {
     sessions.deleteById(find(login()).changeSessionId());
 
-    assertThat(records()).isEmpty();
+    StoreEntry forward = onlyRecord();
+    assertThat(StoredSession.decode(forward.value().orElseThrow())).isEmpty();
+    assertThat(forward.timeToLive()).isPresent();
   }
 
   @Test
