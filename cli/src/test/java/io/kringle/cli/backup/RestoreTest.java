@@ -335,7 +335,7 @@ final class RestoreTest {
     assertThat(problems).hasSize(5).allMatch(line -> line.contains("kringle collection delete"));
 
     for (String problem : problems) {
-      node.deleteCollection(problem.substring(problem.length() - 41, problem.length() - 1)).await();
+      node.deleteCollection(problem.replaceAll(".* delete (\\w+)'.*", "$1")).await();
     }
 
     assertThat(node.members().list().await().health().problems()).isEmpty();
