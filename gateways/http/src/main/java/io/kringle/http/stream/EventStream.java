@@ -42,7 +42,10 @@ public final class EventStream implements ResponseStream {
   public static Response response(
       Request request, byte[] first, EventQueue events, Runnable release) {
     EventStream stream = new EventStream(first, events, request.settings().heartbeat(), release);
-    return Response.of("text/event-stream", stream).header("Cache-Control", "no-store");
+    // By default, nginx holds a response back until its buffer is full.
+    return Response.of("text/event-stream", stream)
+        .header("Cache-Control", "no-store")
+        .header("X-Accel-Buffering", "no");
   }
 
   @Override

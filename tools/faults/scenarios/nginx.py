@@ -1,0 +1,122 @@
+"""Every event stream delivers behind nginx with default settings, also after a minute of silence."""
+import contextlib
+import http.client
+import queue
+import subprocess
+import threading
+import time
+
+from ring import Node, Unavailable, check, check_equal, reserve_port
+from servers import need
+
+# nginx closes a response after 60 s without data.
+SILENCE = 65
+
+# Only the paths and the port differ from the defaults.
+CONFIGURATION = '''
+daemon off;
+pid nginx.pid;
+events {}
+http {
+  access_log off;
+  client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp; uwsgi_temp_path temp; scgi_temp_path temp;
+  server {
+    listen 127.0.0.1:%d;
+    location / { proxy_pass https://127.0.0.1:%d; }
+  }
+}
+'''
+
+# For each route: its streams, each with the request that causes an event. The console uses these routes too.
+STREAMS = {
+    '/v1/watch': [('/v1/watch?key=k', 'PUT', '/v1/kv/k')],
+    '/v1/topics/{topic}': [('/v1/topics/plain', 'POST', '/v1/topics/plain'),
+                           ('/v1/topics/durable?durable=d', 'POST', '/v1/topics/durable'),
+                           ('/v1/topics/shared?group=g', 'POST', '/v1/topics/shared')],
+    '/v1/queues/{queue}/work': [('/v1/queues/q/work?concurrency=4', 'POST', '/v1/queues/q/tasks')],
+}
+SERVICE = '/v1/services/{service}'
+PUSH = '/v1/blobs/{blob}/push'
+WEBRTC = '/v1/webrtc/events'
+
+
+class Proxy(Node):
+    def __init__(self, ring):
+        self.http_port = reserve_port(ring.resources)
+        # The workers of nginx run as another user if root starts it; these bodies are too small to be stored.
+        (ring.work / 'nginx.conf').write_text(CONFIGURATION % (self.http_port, ring.nodes[0].http_port))
+        process = subprocess.Popen([need('nginx', 'nginx'), '-p', ring.work, '-c', 'nginx.conf', '-e', 'nginx.log'])
+        ring.resources.callback(process.wait)
+        ring.resources.callback(process.terminate)
+
+    def connect(self):
+        return http.client.HTTPConnection('127.0.0.1', self.http_port, timeout=2 * SILENCE)
+
+
+class Stream:
+    """Reads the events of a stream in a thread."""
+
+    def __init__(self, ring, proxy, path):
+        self.path = path
+        self.limit = 10 * ring.slowdown
+        self.events = queue.SimpleQueue()
+        self.is_open = True
+        threading.Thread(target=self.read, args=[ring.events(proxy, path)], daemon=True).start()
+        self.expect(lambda event: True, 'sign of life')
+
+    def read(self, events):
+        try:
+            for event in events:
+                self.events.put(event)
+        except Unavailable:
+            pass
+        finally:
+            self.is_open = False
+
+    def expect(self, condition, what):
+        deadline = time.monotonic() + self.limit
+        while time.monotonic() < deadline:
+            try:
+                if condition(self.events.get(timeout=0.2)):
+                    return
+            except queue.Empty:
+                pass
+        check(False, f'{self.path} delivered no {what} through nginx')
+
+    def expect_data(self, text):
+        self.expect(lambda event: text in event.get('data', ''), f'event with "{text}"')
+
+
+def call_service(ring, proxy, text):
+    """Tries keys until one belongs to the node with the handler. Nobody responds, so that call times out."""
+    with contextlib.suppress(Unavailable):
+        for key in range(100):
+            ring.send('POST', f'/v1/services/s/{key}?timeout={2 * ring.slowdown:.0f}s', text, node=proxy, expect=(404,))
+
+
+def run(ring):
+    ring.nodes[0].environment['KRINGLE_WEBRTC_ENABLED'] = 'true'
+    ring.start()
+    proxy = Proxy(ring)
+    paths = ring.call('GET', '/v1/openapi.json', node=proxy).json()['paths']
+    check_equal({path for path, operations in paths.items() if 'text/event-stream' in str(operations)},
+                {*STREAMS, SERVICE, PUSH, WEBRTC}, 'the routes with event streams')
+
+    streams = [(Stream(ring, proxy, path), method, cause) for each in STREAMS.values() for path, method, cause in each]
+    signals = Stream(ring, proxy, WEBRTC)
+    service = Stream(ring, proxy, '/v1/services/s?concurrency=4')
+
+    def deliver(text):
+        for stream, method, cause in streams:
+            ring.call(method, cause, text, node=proxy)
+            stream.expect_data(text)
+        call_service(ring, proxy, text)
+        service.expect_data(text)
+
+    deliver('before')
+    time.sleep(SILENCE)
+    deliver('after')
+    check(signals.is_open, f'{WEBRTC} has ended')
+
+    ring.call('POST', '/v1/blobs?name=b', 'content', node=proxy)
+    check('event: done' in ring.call('POST', '/v1/blobs/b/push', node=proxy).text, 'a push has no result')
