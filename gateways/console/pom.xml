@@ -40,4 +40,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The console explains findings without access to a site. -->
+      <resource>
+        <directory>../../docs</directory>
+        <targetPath>META-INF/kringle/console</targetPath>
+        <includes>
+          <include>troubleshooting.md</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

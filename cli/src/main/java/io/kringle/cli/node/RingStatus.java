@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kringle.Finding;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.ClientJson;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -136,6 +138,13 @@ record RingStatus(
                     "the nodes lead %.1f to %.1f times the mean share: see 'kringle rebalance'",
                     shares.getMin(),
                     shares.getMax())));
+  }
+
+  /** Returns where the guide explains each code among the findings. */
+  @JsonProperty
+  Map<String, String> help() {
+    return TroubleshootingGuide.sections(
+        Stream.of(problems, risks, actions, warnings, hints).flatMap(List::stream));
   }
 
   int exitCode() {

@@ -199,6 +199,9 @@ public final class StatusCommand implements Callable<Integer> {
         + lines("action: ", status.actions())
         + lines("warning: ", abridged(status.warnings()))
         + lines("hint: ", status.hints())
+        + status.help().values().stream()
+            .map(place -> "help: " + place + "\n")
+            .collect(Collectors.joining())
         + status.health()
         + (status.exitCode() == Exit.DONE && !status.actions().isEmpty()
             ? ", but needs action"

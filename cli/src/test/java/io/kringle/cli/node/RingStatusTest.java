@@ -2,12 +2,18 @@ package io.kringle.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Finding;
 import io.kringle.Kringle;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The diagnosis and the exit code follow the failures of a ring. */
 class RingStatusTest {
@@ -74,6 +81,37 @@ class RingStatusTest {
           .contains("degraded: 1201 nodes");
       assertThat(text.lines()).hasSizeLessThan(15);
     }
+  }
+
+  @Test
+  void eachFindingPointsToItsSectionInTextAndJson() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      ring.run(Duration.ofSeconds(20));
+      ring.crash(1);
+      RingStatus status = statusAfterAWhile(ring);
+
+      assertThat(List.of(status.problems(), status.risks(), status.warnings()))
+          .allSatisfy(
+              lines ->
+                  assertThat(lines).isNotEmpty().allMatch(line -> Finding.of(line).isPresent()));
+      assertThat(StatusCommand.format(status))
+          .containsPattern("(?m)^help: .*docs/troubleshooting.md#node-down$")
+          .containsOnlyOnce("#arc-degraded");
+      assertThat(new String(HttpJson.write(status), StandardCharsets.UTF_8))
+          .containsPattern("\"help\".*\"node-down\" ?: ?\"[^\"]*troubleshooting.md#node-down\"");
+    }
+  }
+
+  @Test
+  void theGuideIsFoundBesideTheJarsOfAnArchive(@TempDir Path home) throws IOException {
+    Path jar = home.resolve("opt/kringle/lib/kringle-cli.jar");
+    Path guide = home.resolve("opt/kringle/docs/troubleshooting.md");
+    assertThat(TroubleshootingGuide.find(jar)).isEqualTo("docs/troubleshooting.md");
+
+    Files.createDirectories(guide.getParent());
+    Files.createFile(guide);
+
+    assertThat(TroubleshootingGuide.find(jar)).isEqualTo(guide.toString());
   }
 
   @Test

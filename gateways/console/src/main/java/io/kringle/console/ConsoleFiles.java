@@ -29,15 +29,22 @@ final class ConsoleFiles {
 
   /** The only dot precedes the extension, so a name cannot leave the directory. */
   private static final Pattern NAME =
-      Pattern.compile("(?:[a-z0-9-]+/){0,4}[a-z0-9-]+\\.(html|js|css|svg|json)");
+      Pattern.compile("(?:[a-z0-9-]+/){0,4}[a-z0-9-]+\\.(html|js|css|svg|json|md)");
 
   private static final Map<String, String> TYPES =
       Map.of(
-          "html", "text/html; charset=utf-8",
-          "js", "text/javascript; charset=utf-8",
-          "css", "text/css; charset=utf-8",
-          "svg", "image/svg+xml",
-          "json", "application/json");
+          "html",
+          "text/html; charset=utf-8",
+          "js",
+          "text/javascript; charset=utf-8",
+          "css",
+          "text/css; charset=utf-8",
+          "svg",
+          "image/svg+xml",
+          "json",
+          "application/json",
+          "md",
+          "text/markdown; charset=utf-8");
 
   /** These builds import nothing, so they need no import map, which would be an inline script. */
   private static final Map<String, String> LIBRARIES =

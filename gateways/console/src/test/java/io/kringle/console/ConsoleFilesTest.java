@@ -54,6 +54,13 @@ final class ConsoleFilesTest {
     }
   }
 
+  @Test
+  void theTroubleshootingGuideIsPackaged() {
+    ConsoleFiles files = new ConsoleFiles(ConsoleFiles.class.getClassLoader());
+
+    assertThat(text(files, "troubleshooting.md")).contains("\n### node-down\n");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "lib/preact.js, text/javascript",

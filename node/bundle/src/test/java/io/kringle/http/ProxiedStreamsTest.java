@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
-import io.kringle.http.route.Route;
 import io.kringle.http.openapi.OpenApi;
+import io.kringle.http.route.Route;
 import io.kringle.ring.Endpoint;
 import java.io.BufferedReader;
 import java.io.IOException;

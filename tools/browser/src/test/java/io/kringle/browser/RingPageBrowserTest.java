@@ -51,6 +51,8 @@ final class RingPageBrowserTest extends ConsoleFixture {
         assertThat(liveInPicture(second.id())).hasCount(1);
         assertThat(page.getByLabel("Health"))
             .containsText(Pattern.compile("Do not take a node away.*third at \\S+ is "));
+        page.getByLabel("Health").getByText("node-down").first().click();
+        assertThat(page.getByLabel("Health")).containsText("Meaning. A member is stopped");
         for (int width : new int[] {1400, 1100, 768, 375}) {
           page.setViewportSize(width, 800);
           assertNothingIsCutOff();

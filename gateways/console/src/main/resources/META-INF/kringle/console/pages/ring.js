@@ -6,6 +6,7 @@ import {
 } from '../kit.js';
 import { RingDiagram, share } from '../ring-diagram.js';
 import { Traffic } from '../charts.js';
+import { Finding } from '../finding.js';
 
 const HUES = 8;
 const FIRST_PROBLEMS = 4;
@@ -91,7 +92,7 @@ function Health({ ring }) {
       <ul class="reasons">
         <li class=${tone}><span><strong>${advice}</strong></span></li>
         ${(isExpanded ? all : first).map(([each, subject, text]) => html`
-          <li class=${each}><span><strong>${subject}</strong>${text && `: ${withNames(text)}`}</span></li>`)}
+          <li class=${each}><${Finding} subject=${subject} line=${withNames(text)} /></li>`)}
       </ul>
     <//>`;
 }
