@@ -27,7 +27,8 @@ public interface PeerChannel extends AutoCloseable {
    * @param payload at most {@link KringlePeers#MAX_MESSAGE_BYTES}, or the result is {@code
    *     TOO_LARGE}; the array is copied
    * @return completes when the handler has returned. Fails with {@code NO_SERVICE} if the peer has
-   *     no handler, and with {@code REFUSED} if the handler threw; the channel stays open
+   *     no handler, with the {@link ServiceException} that the handler threw, and with {@code
+   *     REFUSED} if it threw anything else; the channel stays open
    */
   KringleFuture<Void> send(byte[] payload);
 

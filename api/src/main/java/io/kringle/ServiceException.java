@@ -5,10 +5,10 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
 /**
- * An expected error of a service or an entity, such as "out of stock", with a code and a body. The
- * handler throws it, and the call fails with an exception of the same class, code and body, whose
- * kind is {@code SERVICE_ERROR}. Any other exception of a handler counts as a bug, and fails the
- * call with {@code REFUSED}.
+ * An expected error of a service, an entity or a peer, such as "out of stock", with a code and a
+ * body. The handler throws it, and the call fails with an exception of the same class, code and
+ * body, whose kind is {@code SERVICE_ERROR}. Any other exception of a handler counts as a bug, and
+ * fails the call with {@code REFUSED}.
  *
  * <pre>{@code
  * record Shortage(int available) {}

@@ -21,9 +21,10 @@ import java.util.function.Function;
  *
  * <p>If the behavior throws, its caller fails with {@code REFUSED}, and a new actor receives the
  * remaining commands. After a {@link io.kringle.ServiceException}, which its caller receives, the
- * actor goes on. An actor that spends {@link EntityType#MAX_HANDLER_TIME} on a command is
- * interrupted and replaced, and its caller fails with {@code OUTCOME_UNKNOWN}. Actors run in real
- * time, so a {@code SimulatedRing} cannot host them.
+ * actor goes on; if its setup throws one, all waiting callers receive it. An actor that spends
+ * {@link EntityType#MAX_HANDLER_TIME} on a command is interrupted and replaced, and its caller
+ * fails with {@code OUTCOME_UNKNOWN}. Actors run in real time, so a {@code SimulatedRing} cannot
+ * host them.
  *
  * @param system runs the actors; terminate it after the node is closed
  * @param behavior creates the behavior for a key, on the actor's thread

@@ -1,6 +1,5 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.ServiceException;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -39,9 +38,7 @@ final class HandlerResults {
       return Result.failed(Failure.Kind.INVALID, "invalid request: " + thrown.getMessage());
     }
     if (thrown != null) {
-      return ApiFailures.cause(thrown) instanceof ServiceException error
-          ? expected(call, error)
-          : logged(call, thrown);
+      return ServiceErrors.outcome(thrown, types, this::expected, bug -> logged(call, bug));
     }
     if (reply == null) {
       failures.increment();
@@ -50,16 +47,9 @@ final class HandlerResults {
     return Result.ok(ServiceResponse.of(Bytes.of(reply)));
   }
 
-  /** An error whose body cannot be sent is a bug of the handler. */
-  private Result<ServiceResponse> expected(HandledCall call, ServiceException error) {
-    Bytes body;
-    try {
-      body = ServiceErrors.body(error, types);
-    } catch (IllegalArgumentException unsendable) {
-      return logged(call, unsendable);
-    }
+  private Result<ServiceResponse> expected(String code, Bytes body) {
     errors.increment();
-    return Result.ok(new ServiceResponse(body, error.code()));
+    return Result.ok(new ServiceResponse(body, code));
   }
 
   private Result<ServiceResponse> logged(HandledCall call, Throwable thrown) {

@@ -63,8 +63,10 @@ final class ActorActivation extends Activation {
     this.scheduler = scheduler;
     answeredAt = scheduler.now();
     CallWatch watch = type.watch();
-    limit = new TimeLimit(scheduler, watch, command -> stopped(Optional.of(TimeLimit.EXCEEDED)));
-    actor = type.spawn(entity.key(), watch, failure -> inStep.accept(() -> stopped(failure)));
+    limit =
+        new TimeLimit(
+            scheduler, watch, command -> stopped(Optional.of(Failed.of(TimeLimit.EXCEEDED))));
+    actor = type.spawn(entity.key(), watch, reason -> inStep.accept(() -> stopped(reason)));
   }
 
   @Override
@@ -115,24 +117,21 @@ final class ActorActivation extends Activation {
   }
 
   /** Runs twice for an actor that has exceeded its time limit, and returns later. */
-  private void stopped(Optional<Failure> failure) {
+  private void stopped(Optional<Outcome> reason) {
     if (hasStopped) {
       return;
     }
     hasStopped = true;
     limit.stop();
-    String cause = failure.map(known -> ": " + known.message()).orElse("");
+    Optional<Failed> failure = reason.filter(Failed.class::isInstance).map(Failed.class::cast);
+    String cause = failure.map(known -> ": " + known.reason()).orElse("");
     boolean hasStarted =
         hasHandledAny || pending.stream().anyMatch(call -> call.isTaken.getAsBoolean());
     // Another activation would most likely fail in the same way.
     Message returned =
         hasStarted
             ? new Rejected(Failure.Kind.UNAVAILABLE, "its actor has stopped")
-            : new Rejected(
-                failure.map(Failure::kind).orElse(Failure.Kind.REFUSED),
-                entity
-                    + " did not start: "
-                    + failure.map(Failure::message).orElse("its actor stopped at once"));
+            : reason.isPresent() && failure.isEmpty() ? reason.get() : notStarted(failure);
     for (Pending call : pending) {
       call.respond.accept(
           call.isTaken.getAsBoolean()
@@ -141,6 +140,14 @@ final class ActorActivation extends Activation {
     }
     pending.clear();
     table.remove(this);
+  }
+
+  private Rejected notStarted(Optional<Failed> failure) {
+    return new Rejected(
+        failure.map(Failed::kind).orElse(Failure.Kind.REFUSED),
+        entity
+            + " did not start: "
+            + failure.map(Failed::reason).orElse("its actor stopped at once"));
   }
 
   private Failed unknown(String predicate) {

@@ -2,7 +2,6 @@ package io.kringle.entities.protocol;
 
 import io.kringle.EntityType;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
@@ -57,9 +56,9 @@ public sealed interface HostedType {
      * Starts an actor, without running the application's code on this thread.
      *
      * @param stopped runs once, on any thread, after the actor's last message. It receives the
-     *     reason if the actor could not start
+     *     failure or the expected error if the actor could not start
      */
-    Actor spawn(String key, CallWatch watch, Consumer<Optional<Failure>> stopped);
+    Actor spawn(String key, CallWatch watch, Consumer<Optional<Outcome>> stopped);
   }
 
   /** A running actor. No method blocks. */

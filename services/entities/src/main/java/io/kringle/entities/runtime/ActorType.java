@@ -76,7 +76,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   }
 
   @Override
-  public HostedType.Actor spawn(String key, CallWatch watch, Consumer<Optional<Failure>> stopped) {
+  public HostedType.Actor spawn(String key, CallWatch watch, Consumer<Optional<Outcome>> stopped) {
     Interceptor interceptor = new Interceptor(watch, stopped);
     Behavior<M> inner = Behaviors.setup(context -> definition.behavior().apply(key));
     try {
@@ -88,7 +88,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
     } catch (IllegalStateException terminating) {
       // The application is probably stopping, so callers wait for the next owner.
       stopped.accept(
-          Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, "its actor system has terminated")));
+          Optional.of(new Failed(Failure.Kind.UNAVAILABLE, "its actor system has terminated")));
       return new Handle(system.ignoreRef());
     }
   }
@@ -194,11 +194,11 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   }
 
   private final class Interceptor extends BehaviorInterceptor<Control, M> {
-    private final Consumer<Optional<Failure>> stopped;
+    private final Consumer<Optional<Outcome>> stopped;
     private final CallWatch watch;
     private boolean hasStopped;
 
-    Interceptor(CallWatch watch, Consumer<Optional<Failure>> stopped) {
+    Interceptor(CallWatch watch, Consumer<Optional<Outcome>> stopped) {
       super(Control.class);
       this.watch = watch;
       this.stopped = stopped;
@@ -232,8 +232,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         }
         return started;
       } catch (Throwable thrown) {
-        log.accept(thrown);
-        reportStop(Optional.of(Payloads.failure(thrown)));
+        reportStop(Optional.of(Payloads.outcome(thrown, types, log)));
         return Behaviors.stopped();
       }
     }
@@ -298,7 +297,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       }
     }
 
-    private void reportStop(Optional<Failure> failure) {
+    private void reportStop(Optional<Outcome> failure) {
       if (!hasStopped) {
         hasStopped = true;
         stopped.accept(failure);

@@ -2,7 +2,6 @@ package io.kringle.entities.runtime;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
@@ -12,7 +11,6 @@ import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.protocol.EntitiesLayer;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.node.spi.admission.Lane;
@@ -56,14 +54,14 @@ final class OutgoingCommands {
               RETRY_AFTER));
     }
     boolean isCounted = inFlight.tryBegin();
-    Response response = new Response();
+    ServiceErrors.Receiver errors = new ServiceErrors.Receiver(types);
     long begun = calls.nanos();
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
     KringleFuture<Optional<Bytes>> result =
         calls.ask(
             "entity",
             new Lane(entity.type() + " entity", entity, timeout, true),
-            response::exception,
+            failure -> exception(failure, errors),
             (stack, done) -> {
               Runnable cancel =
                   stack
@@ -72,7 +70,7 @@ final class OutgoingCommands {
                           entity,
                           command,
                           calls.timeLeft(begun, timeout),
-                          outcome -> done.accept(outcome.then(response::reply)));
+                          outcome -> done.accept(outcome.then(handled -> reply(handled, errors))));
               var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
             });
     calls.whenCancelled(result, () -> cancelled.complete(null));
@@ -89,26 +87,15 @@ final class OutgoingCommands {
     return result;
   }
 
-  /** Keeps the body of an expected error, for which a {@link Failure} has no room. */
-  private final class Response {
-    private volatile Bytes body = Bytes.EMPTY;
+  private static Result<Optional<Bytes>> reply(Handled handled, ServiceErrors.Receiver errors) {
+    return handled.isError()
+        ? errors.failed(handled.errorCode(), handled.reply().orElse(Bytes.EMPTY))
+        : Result.ok(handled.reply());
+  }
 
-    Result<Optional<Bytes>> reply(Handled handled) {
-      if (!handled.isError()) {
-        return Result.ok(handled.reply());
-      }
-      body = handled.reply().orElse(Bytes.EMPTY);
-      return Result.failed(Failure.Kind.SERVICE_ERROR, handled.errorCode());
-    }
-
-    KringleException exception(Failure failure) {
-      if (failure.kind() == Failure.Kind.SERVICE_ERROR
-          && ServiceException.isCode(failure.message())) {
-        return ServiceErrors.received(failure.message(), body, types);
-      }
-      return failure.kind() == Failure.Kind.OVERLOADED
-          ? KringleException.overloaded(failure.message(), RETRY_AFTER)
-          : ApiFailures.of(failure);
-    }
+  private static KringleException exception(Failure failure, ServiceErrors.Receiver errors) {
+    return failure.kind() == Failure.Kind.OVERLOADED
+        ? KringleException.overloaded(failure.message(), RETRY_AFTER)
+        : errors.exception(failure);
   }
 }

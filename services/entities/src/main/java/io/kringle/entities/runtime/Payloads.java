@@ -1,7 +1,6 @@
 package io.kringle.entities.runtime;
 
 import io.kringle.EntityType;
-import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.entities.messages.EntityMessage.Failed;
@@ -52,14 +51,8 @@ final class Payloads {
    * Returns the outcome for an exception of an entity's code, and logs any but an expected error.
    */
   static Outcome outcome(Throwable thrown, PayloadTypes types, Consumer<Throwable> log) {
-    if (ApiFailures.cause(thrown) instanceof ServiceException error) {
-      try {
-        return new Handled(Optional.of(ServiceErrors.body(error, types)), error.code());
-      } catch (IllegalArgumentException unsendable) {
-        return bug(unsendable, log);
-      }
-    }
-    return bug(thrown, log);
+    return ServiceErrors.outcome(
+        thrown, types, (code, body) -> new Handled(Optional.of(body), code), bug -> bug(bug, log));
   }
 
   private static Failed bug(Throwable thrown, Consumer<Throwable> log) {

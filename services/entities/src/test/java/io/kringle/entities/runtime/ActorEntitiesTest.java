@@ -89,6 +89,9 @@ final class ActorEntitiesTest {
     if (key.equals("stillborn")) {
       throw new IllegalStateException("no database");
     }
+    if (key.equals("banned")) {
+      throw new ServiceException("banned", "for ever");
+    }
     return log(key, "");
   }
 
@@ -203,6 +206,16 @@ final class ActorEntitiesTest {
   @Test
   void actorThatCannotStartFailsItsCallers() {
     assertFails(Kind.REFUSED, ref("stillborn").ask("a")).withMessageContaining("no database");
+  }
+
+  @Test
+  void expectedErrorOfTheSetupReachesEveryCaller() {
+    for (KringleFuture<?> call : List.of(ref("banned").ask("a"), ref("banned").tell("b"))) {
+      assertThatExceptionOfType(ServiceException.class)
+          .isThrownBy(call::await)
+          .returns("banned", ServiceException::code)
+          .returns("for ever", error -> error.body(String.class));
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.KringlePeers;
+import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -51,9 +52,10 @@ public final class PeerRoutes implements RouteProvider {
                         request.node().peers().forget(id), "node " + id + " is not remembered")),
         post("requestPeer", PeerPaths.REQUESTS, PUBLISH, "sends a request to a peer's handler")
             .parameters(duration("timeout"))
-            .statuses(200, 404, 413, 415, 429, 502)
+            .statuses(200, 404, 413, 415, 422, 429, 502)
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
+            .returns(Body.problem(ServiceErrorJson.class), 422)
             .to(PeerRoutes::request));
   }
 
@@ -80,6 +82,7 @@ public final class PeerRoutes implements RouteProvider {
                             return channel.request(body, timeout);
                           }
                         }))
-        .thenApply(Responses::bytes);
+        .thenApply(Responses::bytes)
+        .exceptionally(Responses::callFailure);
   }
 }

@@ -4,6 +4,10 @@ import io.kringle.KringlePeers;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Links;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.BiFunction;
 
 /**
  * The messages of a channel, which is an ordered stream from a sender to a receiver.
@@ -48,6 +52,22 @@ public sealed interface ChannelMessage extends Links.SecureMessage {
     public Handled {
       Ranges.atMost("payload", KringlePeers.MAX_MESSAGE_BYTES, payload.size());
     }
+
+    /** Returns the payload of a {@link Outcome#SERVICE_ERROR}. */
+    public static Bytes error(String code, Bytes body) {
+      Bytes prefix = Bytes.utf8(code + ' ');
+      ByteBuffer both = ByteBuffer.allocate(prefix.size() + body.size());
+      return Bytes.of(both.put(prefix.array()).put(body.array()).array());
+    }
+
+    /** Passes on the code and the body of a {@link Outcome#SERVICE_ERROR}, both unchecked. */
+    public <T> T readError(BiFunction<String, Bytes, T> reader) {
+      byte[] bytes = payload.array();
+      int end = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(' ');
+      return reader.apply(
+          new String(bytes, 0, Math.max(0, end), StandardCharsets.ISO_8859_1),
+          Bytes.of(Arrays.copyOfRange(bytes, end + 1, bytes.length)));
+    }
   }
 
   /** The outcome of a message or request at the receiver. */
@@ -56,7 +76,9 @@ public sealed interface ChannelMessage extends Links.SecureMessage {
     NO_HANDLER,
     HANDLER_FAILED,
     RESPONSE_TOO_LARGE,
-    RESPONSE_DROPPED
+    RESPONSE_DROPPED,
+    /** An expected error. The payload is its code, a space, and its body. */
+    SERVICE_ERROR
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -87,8 +88,21 @@ public final class OutgoingChannel {
       Bytes payload,
       long since,
       long within,
-      BooleanSupplier isCancelled,
+      Sender sender,
       Consumer<Result<Bytes>> done) {}
+
+  /**
+   * The caller of one message or request.
+   *
+   * @param onError turns the code and the body of an expected error into the result
+   */
+  public record Sender(
+      BooleanSupplier isCancelled, BiFunction<String, Bytes, Result<Bytes>> onError) {
+    /** Creates a caller that needs only the code of an error. */
+    public Sender(BooleanSupplier isCancelled) {
+      this(isCancelled, (code, body) -> Result.failed(Kind.SERVICE_ERROR, code));
+    }
+  }
 
   OutgoingChannel(
       World world,
@@ -113,28 +127,28 @@ public final class OutgoingChannel {
 
   /** Sends a message; {@code done} receives an empty payload when the peer has handled it. */
   public void send(Bytes payload, Consumer<Result<Bytes>> done) {
-    send(payload, () -> false, done);
+    send(payload, new Sender(() -> false), done);
   }
 
   /** Sends a message, unless it is cancelled while it waits. */
-  public void send(Bytes payload, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done) {
+  public void send(Bytes payload, Sender sender, Consumer<Result<Bytes>> done) {
     long within = config.channelTimeout().toNanos();
-    enqueue(new Pending(false, payload, world.now(), within, isCancelled, done));
+    enqueue(new Pending(false, payload, world.now(), within, sender, done));
   }
 
   /** Sends a request, unless it times out while it waits. */
   public void request(Bytes payload, Duration timeout, Consumer<Result<Bytes>> done) {
-    request(payload, timeout, () -> false, done);
+    request(payload, timeout, new Sender(() -> false), done);
   }
 
   /** Sends a request, unless it times out or is cancelled while it waits. */
   public void request(
-      Bytes payload, Duration timeout, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done) {
+      Bytes payload, Duration timeout, Sender sender, Consumer<Result<Bytes>> done) {
     String reason =
         "node " + peer.brief() + " did not respond within " + timeout.toMillis() + " ms";
     Failure late = Failure.of(Kind.TIMEOUT, reason);
     Consumer<Result<Bytes>> timed = Callbacks.within(world, timeout, late, done);
-    enqueue(new Pending(true, payload, world.now(), timeout.toNanos(), isCancelled, timed));
+    enqueue(new Pending(true, payload, world.now(), timeout.toNanos(), sender, timed));
   }
 
   /** Closes the channel once all its payloads have an outcome. */
@@ -198,13 +212,14 @@ public final class OutgoingChannel {
   }
 
   private boolean isUnwanted(Pending pending) {
-    return pending.isCancelled().getAsBoolean() || (pending.request() && isOverdue(pending));
+    return pending.sender().isCancelled().getAsBoolean()
+        || (pending.request() && isOverdue(pending));
   }
 
   /** The timer of a request reports its timeout. */
   private void drop(Pending pending) {
     queuedBytes -= pending.payload().size();
-    if (pending.isCancelled().getAsBoolean()) {
+    if (pending.sender().isCancelled().getAsBoolean()) {
       pending.done().accept(Result.failed(CallWindows.CANCELLED));
     }
   }
@@ -304,11 +319,12 @@ public final class OutgoingChannel {
       poll(false);
     }
     dialer.used(peer);
-    pending.done().accept(result(handled, pending.request() ? "request" : "message"));
+    pending.done().accept(result(handled, pending));
     flush();
   }
 
-  private Result<Bytes> result(ChannelMessage.Handled handled, String kind) {
+  private Result<Bytes> result(ChannelMessage.Handled handled, Pending pending) {
+    String kind = pending.request() ? "request" : "message";
     return switch (handled.outcome()) {
       case OK -> Result.ok(handled.payload());
       case NO_HANDLER -> failed(Kind.NO_SERVICE, "has no " + kind + " handler");
@@ -318,6 +334,7 @@ public final class OutgoingChannel {
         yield failed(
             Kind.REFUSED, "failed to handle the " + kind + ": " + reason.substring(0, length));
       }
+      case SERVICE_ERROR -> handled.readError(pending.sender().onError());
       case RESPONSE_TOO_LARGE -> failed(Kind.TOO_LARGE, "produced a response of more than 900 KiB");
       case RESPONSE_DROPPED ->
           failed(Kind.OUTCOME_UNKNOWN, "had no memory for the response (kringle.peers.max-buffer)");

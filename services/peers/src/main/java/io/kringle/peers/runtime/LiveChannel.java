@@ -7,21 +7,22 @@ import io.kringle.PeerChannel;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
+import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.peers.protocol.OutgoingChannel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Implements {@link PeerChannel} by passing each call to the node's event loop. */
-record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel, String peer)
+record LiveChannel(
+    CallQueue calls, PayloadTypes types, ProtocolStack owner, OutgoingChannel channel, String peer)
     implements PeerChannel {
 
   @Override
@@ -38,12 +39,12 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
           return submit(
               "peer_request",
               payload,
-              (bytes, isCancelled, done) -> channel.request(bytes, limit, isCancelled, done));
+              (bytes, sender, done) -> channel.request(bytes, limit, sender, done));
         });
   }
 
   private interface Operation {
-    void start(Bytes payload, BooleanSupplier isCancelled, Consumer<Result<Bytes>> done);
+    void start(Bytes payload, OutgoingChannel.Sender sender, Consumer<Result<Bytes>> done);
   }
 
   private KringleFuture<byte[]> submit(String name, byte[] payload, Operation operation) {
@@ -54,16 +55,17 @@ record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel
     }
     Bytes copy = Arguments.copy(payload);
     AtomicBoolean isCancelled = new AtomicBoolean();
+    ServiceErrors.Receiver errors = new ServiceErrors.Receiver(types);
     KringleFuture<byte[]> call =
         calls.ask(
             name,
             Lane.NONE,
-            ApiFailures::of,
+            errors::exception,
             inOwner(
                 done ->
                     operation.start(
                         copy,
-                        isCancelled::get,
+                        new OutgoingChannel.Sender(isCancelled::get, errors::failed),
                         result -> done.accept(result.map(b -> b.array().clone())))));
     calls.whenCancelled(call, () -> isCancelled.set(true));
     return call;

@@ -6,6 +6,7 @@ import io.kringle.PeerChannel;
 import io.kringle.PeerInfo;
 import io.kringle.PeerMessage;
 import io.kringle.Registration;
+import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -15,7 +16,9 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.json.ServiceErrors;
 import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage.Handled;
 import io.kringle.peers.messages.ChannelMessage.Outcome;
 import io.kringle.peers.protocol.PayloadHandler;
 import io.kringle.peers.protocol.PeerDirectory;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -108,8 +112,25 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
         return;
       }
       Handlers.call(
-          () -> done.accept(Outcome.OK, handler.apply(new Received(sender, payload))),
+          () -> respond(handler, payload, done),
           thrown -> done.accept(Outcome.HANDLER_FAILED, Bytes.utf8(ApiFailures.reason(thrown))));
+    }
+
+    /** Catches an expected error, because the pool logs whatever a handler throws. */
+    private void respond(Handler handler, Bytes payload, BiConsumer<Outcome, Bytes> done) {
+      try {
+        done.accept(Outcome.OK, handler.apply(new Received(sender, payload)));
+      } catch (ServiceException | CompletionException thrown) {
+        done.accept(
+            Outcome.SERVICE_ERROR,
+            ServiceErrors.outcome(
+                thrown,
+                context.payloadTypes(),
+                Handled::error,
+                bug -> {
+                  throw new CompletionException(bug);
+                }));
+      }
     }
 
     @Override
@@ -131,7 +152,12 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
                             done.accept(
                                 opened.map(
                                     channel ->
-                                        new LiveChannel(calls, stack, channel, peer.toString())))));
+                                        new LiveChannel(
+                                            calls,
+                                            context.payloadTypes(),
+                                            stack,
+                                            channel,
+                                            peer.toString())))));
     return calls.own(opening, PeerChannel::close);
   }
 

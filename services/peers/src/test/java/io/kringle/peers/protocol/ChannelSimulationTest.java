@@ -151,7 +151,10 @@ class ChannelSimulationTest {
     for (int i = 0; i < ChannelMessage.WINDOW; i++) {
       channel.send(Bytes.utf8("0"), result -> {});
     }
-    channel.send(Bytes.utf8("1"), () -> true, result -> outcomes.put(1, describe(result)));
+    channel.send(
+        Bytes.utf8("1"),
+        new OutgoingChannel.Sender(() -> true),
+        result -> outcomes.put(1, describe(result)));
     channel.request(
         Bytes.utf8("2"), Duration.ofMillis(1), result -> outcomes.put(2, describe(result)));
     channel.send(Bytes.utf8("3"), result -> outcomes.put(3, describe(result)));

@@ -3,17 +3,41 @@ package io.kringle.node.spi.json;
 import io.kringle.KringleException;
 import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Carries a {@link ServiceException} from a handler to its caller on another node. */
 public final class ServiceErrors {
   private ServiceErrors() {}
 
   /**
-   * Serializes the body of an error.
+   * Returns the outcome for an exception of a handler.
    *
-   * @throws IllegalArgumentException if it cannot be sent, which is a bug of the handler
+   * @param expected receives the code and the serialized body of a {@link ServiceException}
+   * @param bug receives any other exception, or the reason why the body cannot be sent
    */
-  public static Bytes body(ServiceException error, PayloadTypes types) {
+  public static <T> T outcome(
+      Throwable thrown,
+      PayloadTypes types,
+      BiFunction<String, Bytes, T> expected,
+      Function<Throwable, T> bug) {
+    if (!(ApiFailures.cause(thrown) instanceof ServiceException error)) {
+      return bug.apply(thrown);
+    }
+    Bytes body;
+    try {
+      body = body(error, types);
+    } catch (IllegalArgumentException unsendable) {
+      return bug.apply(unsendable);
+    }
+    return expected.apply(error.code(), body);
+  }
+
+  private static Bytes body(ServiceException error, PayloadTypes types) {
     byte[] body = types.write(error.rawBody());
     if (body.length > ServiceException.MAX_BODY_BYTES) {
       throw new IllegalArgumentException(
@@ -24,6 +48,33 @@ public final class ServiceErrors {
           error);
     }
     return Bytes.of(body);
+  }
+
+  /** Keeps the error of one call, for which a {@link Failure} has no room. Thread-safe. */
+  public static final class Receiver {
+    private final PayloadTypes types;
+    private volatile @Nullable ServiceException error;
+
+    public Receiver(PayloadTypes types) {
+      this.types = types;
+    }
+
+    /** Returns the result of a call that another node has answered with an error. */
+    public <T> Result<T> failed(String code, Bytes body) {
+      if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
+        return Result.failed(Failure.Kind.INVALID, "the handler reported a malformed error");
+      }
+      error = received(code, body, types);
+      return Result.failed(Failure.Kind.SERVICE_ERROR, code);
+    }
+
+    /** Translates the failure of the call. */
+    public KringleException exception(Failure failure) {
+      ServiceException known = error;
+      return known != null && failure.kind() == Failure.Kind.SERVICE_ERROR
+          ? known
+          : ApiFailures.of(failure);
+    }
   }
 
   /** Returns the exception for the caller. The code must be valid. */
