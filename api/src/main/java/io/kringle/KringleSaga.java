@@ -43,11 +43,12 @@ public interface KringleSaga<T> {
 
   /**
    * Waits until a saga is completed, compensated or stuck. The saga's leader notifies this node,
-   * and the wait continues when the leader changes.
+   * and the wait continues when the leader changes. Cancelling the future ends the wait.
    *
    * @param timeout 1 ms to {@link TaskOptions#MAX_DURATION}
    * @return the status. Fails with {@code TIMEOUT} if the saga has no outcome in time, which does
-   *     not affect the saga, and with {@code REFUSED} if it is unknown or no longer retained
+   *     not affect the saga, with {@code REFUSED} if it is unknown or no longer retained, and with
+   *     {@code OVERLOADED} if too many calls wait
    */
   KringleFuture<SagaStatus> outcome(String id, Duration timeout);
 

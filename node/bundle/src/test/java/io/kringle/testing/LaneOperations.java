@@ -82,6 +82,10 @@ final class LaneOperations {
         "saga_start", (node, i) -> node.sagas().saga("saga", String.class).start("id" + i, LARGE));
     ALL.put("saga_manage", (node, i) -> node.sagas().saga("saga", String.class).find("id" + i));
     ALL.put(
+        "saga_outcome",
+        (node, i) ->
+            node.sagas().saga("saga", String.class).outcome("id", TIMEOUT.multipliedBy(2)));
+    ALL.put(
         "lease_acquire", (node, i) -> node.leases().acquireDetached("lease" + i, "me", HOUR, HOUR));
     ALL.put("lease_manage", (node, i) -> node.leases().status("lease" + i));
   }
@@ -101,7 +105,7 @@ final class LaneOperations {
                         String.class,
                         "",
                         (state, command, effect) -> effect.persist(command).reply(command)));
-        case "saga_start", "saga_manage" ->
+        case "saga_start", "saga_manage", "saga_outcome" ->
             node.sagas()
                 .define("saga", String.class)
                 .step("step", (input, context) -> {})
@@ -111,6 +115,9 @@ final class LaneOperations {
             ring.get(node.tasks().queue("queue", String.class).enqueue("task"), HOUR);
         default -> {}
       }
+    }
+    if (lane.equals("saga_outcome")) {
+      ring.get(ring.node(0).sagas().saga("saga", String.class).start("id", "input"), HOUR);
     }
   }
 

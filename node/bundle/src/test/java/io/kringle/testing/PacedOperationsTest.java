@@ -62,8 +62,6 @@ class PacedOperationsTest {
               "GroupMembership",
               "StoreWatch",
               "TopicSubscription"),
-          "it waits for an event, and its number is limited",
-          List.of("KringleSaga.outcome"),
           "the receiver admits it",
           List.of("KringleService", "KringleServices", "KringlePeers.connect", "PeerChannel"),
           "a simulated ring has no blobs",

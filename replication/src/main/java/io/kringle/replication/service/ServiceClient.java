@@ -159,23 +159,23 @@ public final class ServiceClient {
   }
 
   /**
-   * Sends a long poll that also outlasts outages, overload and suspension. {@code done} runs
-   * exactly once: with the handler's verdict, or after the timeout with {@code TIMEOUT}.
+   * Sends a long poll that also outlasts outages, overload and suspension, until it has the
+   * handler's verdict or the caller no longer waits.
    *
-   * @param late the message of that failure
+   * @param ended runs exactly once, when no poll is in flight
    */
   public <R extends Message> void await(
-      Id collection,
-      LeaderRequest<R> poll,
-      Duration timeout,
-      String late,
-      Consumer<Result<R>> done) {
-    Failure timedOut = Failure.of(Failure.Kind.TIMEOUT, late);
-    Callbacks.Timed<R> caller =
-        Callbacks.within(host.world(), timeout, timedOut, host.world().guard(done));
+      Id collection, LeaderRequest<R> poll, Callbacks.Timed<R> caller, Runnable ended) {
     Call<R> call = new Call<>(collection, poll);
     call.isWanted = caller::isWaiting;
-    call.repeat(TIMEOUT, Rejections::mayPass, caller);
+    call.repeat(
+        TIMEOUT,
+        Rejections::mayPass,
+        call.releasing(
+            result -> {
+              ended.run();
+              caller.accept(result);
+            }));
   }
 
   /**

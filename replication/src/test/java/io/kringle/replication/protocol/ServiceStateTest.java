@@ -3,6 +3,7 @@ package io.kringle.replication.protocol;
 import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage.RecordKey;
@@ -272,12 +273,19 @@ final class ServiceStateTest {
   @Test
   void anAwaitedPollEndsWithTheCallersMessageAtItsTimeout() {
     ServiceClient client = start().client();
+    Failure late = Failure.of(Failure.Kind.TIMEOUT, "late");
 
     Result<Sum> result =
         ring.node()
-            .call(done -> client.await(ID, new Await(1), Duration.ofSeconds(15), "late", done));
+            .call(
+                done ->
+                    client.await(
+                        ID,
+                        new Await(1),
+                        Callbacks.within(ring.node().world, Duration.ofSeconds(15), late, done),
+                        () -> {}));
 
-    assertThat(result).isEqualTo(Result.failed(Failure.Kind.TIMEOUT, "late"));
+    assertThat(result).isEqualTo(Result.failed(late));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.kringle.sagas.protocol;
 
-import io.kringle.DurationText;
 import io.kringle.KringleSaga;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
@@ -42,11 +41,13 @@ public final class SagaClient {
   private final World world;
   private final ServiceClient client;
   private final Tasks tasks;
+  private final OutcomeWaits waits;
 
   SagaClient(World world, ServiceClient client, Tasks tasks) {
     this.world = world;
     this.client = client;
     this.tasks = tasks;
+    this.waits = new OutcomeWaits(world, client);
   }
 
   static Id collection(String name) {
@@ -133,17 +134,25 @@ public final class SagaClient {
         : reason + " (" + task.attempt() + " of " + task.maxAttempts() + " attempts started)";
   }
 
-  /** Waits for a saga to become inactive, through any number of long polls and failures. */
-  public void outcome(String name, String id, Duration timeout, Consumer<Result<SagaStatus>> done) {
-    String late =
-        "saga '%s' with id '%s' has no outcome after %s; it continues"
-            .formatted(name, id, DurationText.of(timeout));
-    client.await(
-        collection(name),
-        new SagaMessage.AwaitSaga(name, id),
+  /**
+   * Waits for a saga to become inactive; see {@link OutcomeWaits#start}.
+   *
+   * @return ends the wait at once
+   */
+  public Runnable outcome(
+      SagaMessage.AwaitSaga saga,
+      Duration timeout,
+      Duration left,
+      int maxWaits,
+      Runnable onWait,
+      Consumer<Result<SagaStatus>> done) {
+    return waits.start(
+        saga,
         timeout,
-        late,
-        result -> done.accept(result.then(page -> outcome(name, id, page))));
+        left,
+        maxWaits,
+        onWait,
+        result -> done.accept(result.then(page -> outcome(saga.name(), saga.id(), page))));
   }
 
   private static Result<SagaStatus> outcome(String name, String id, SagaPage page) {

@@ -11,6 +11,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
@@ -121,10 +122,28 @@ record LiveSaga<T>(
           Duration checked = TaskOptions.DEFAULT.timeout(timeout).timeout();
           SagaLimits.checkName("id", id);
           SagaLimits.checkName("name", name);
-          // Not timed: a wait that runs out is no failure of the ring.
-          return calls.ask(
-              (stack, done) -> stack.layer(Sagas.class).client().outcome(name, id, checked, done));
+          return await(new SagaMessage.AwaitSaga(name, id), checked);
         });
+  }
+
+  /** Not timed: a wait that runs out is no failure of the ring. */
+  private KringleFuture<SagaStatus> await(SagaMessage.AwaitSaga saga, Duration timeout) {
+    long begun = calls.nanos();
+    int maxWaits = Math.max(1, calls.limit() / 2);
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    KringleFuture<SagaStatus> outcome =
+        calls.ask(
+            Lane.of("saga_outcome", timeout),
+            (stack, done) -> {
+              SagaClient client = stack.layer(Sagas.class).client();
+              Duration left = calls.timeLeft(begun, timeout);
+              Runnable cancel =
+                  client.outcome(
+                      saga, timeout, left, maxWaits, () -> CallWindows.leave(done), done);
+              var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
+            });
+    calls.whenCancelled(outcome, () -> cancelled.complete(null));
+    return outcome;
   }
 
   @Override
