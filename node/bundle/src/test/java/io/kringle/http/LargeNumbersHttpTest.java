@@ -2,33 +2,15 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
-import io.kringle.testkit.Await;
-import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Versions, tokens, offsets and ids may be any 64-bit number; only their feature limits them. */
-final class LargeNumbersHttpTest {
-  private static Kringle node;
-
-  @BeforeAll
-  static void start() {
-    node = Kringle.builder().http("127.0.0.1:0").startAndWait();
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
-  }
-
+final class LargeNumbersHttpTest extends GatewayFixture {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -51,15 +33,13 @@ final class LargeNumbersHttpTest {
           """)
   void theLargestNumberReachesItsFeature(String method, String path, String header, int status) {
     String max = String.valueOf(Long.MAX_VALUE);
-    URI uri = URI.create("http://" + node.httpEndpoint().orElseThrow() + path.replace("#", max));
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody());
+        at(path.replace("#", max)).method(method, BodyPublishers.noBody());
     if (header != null) {
       request.headers(header.replace("#", max).split(": ", -1));
     }
 
-    HttpResponse<String> response =
-        Await.join(GatewayFixture.CLIENT.sendAsync(request.build(), BodyHandlers.ofString()));
+    HttpResponse<String> response = send(request);
 
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     assertThat(response.body()).doesNotContain("must be an integer");
