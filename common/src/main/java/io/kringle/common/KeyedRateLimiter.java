@@ -22,4 +22,9 @@ public final class KeyedRateLimiter<K> {
         .computeIfAbsent(sender, key -> new RateLimiter(perSecond, burst))
         .tryTake(units, now);
   }
+
+  /** Returns whether a sender has more than half of its burst. */
+  public boolean hasHalfOfBurst(K sender, long now) {
+    return limiters.find(sender).map(limiter -> limiter.hasHalfOfBurst(now)).orElse(true);
+  }
 }

@@ -37,6 +37,11 @@ public final class RateLimiter {
     return true;
   }
 
+  /** Returns whether more than half of the burst is available. */
+  public boolean hasHalfOfBurst(long now) {
+    return !isUsed || paidUntil - now < burstNanos / 2;
+  }
+
   /** Returns the nanoseconds until the units taken so far are within the limit. */
   public long delay(long now) {
     return isUsed ? Math.max(0, paidUntil - now - burstNanos) : 0;

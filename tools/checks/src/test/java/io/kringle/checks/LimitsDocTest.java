@@ -27,6 +27,10 @@ final class LimitsDocTest {
       Pattern.compile(
           "(?<![=!]=\\s{1,40}[\\w.]{0,40})Kind\\.OVERLOADED|\\.overloaded\\(|new [\\w.]*Busy\\(");
 
+  /** Transports and gateways reject in their own terms: by a rate, or with a text. */
+  private static final Pattern REFUSES =
+      Pattern.compile("new (Keyed)?RateLimiter|\"too many |\"[^\"\\n]*\\([\\w.-]*max-[\\w-]+\\)");
+
   private static final Pattern DIVIDES =
       Pattern.compile(
           "new FairShare\\(|FairShare\\.ofStored\\(|new (SharedLimit|QueueShares)\\(|int"
@@ -50,6 +54,20 @@ final class LimitsDocTest {
           "ServiceCalls",
           "SharedLimit",
           "Submission");
+
+  /** These pace a node's own work or log, or use the words for what is no limit on load. */
+  private static final Set<String> WITHOUT_A_REFUSAL =
+      Set.of(
+          "BandwidthLimiter",
+          "BucketWriter",
+          "CacheCounters",
+          "ConnectionPolicy",
+          "Failures",
+          "HintQueue",
+          "JoinHandler",
+          "KeyedRateLimiter",
+          "SeenMessages",
+          "VerifiedClaims");
 
   /** The main sources of the libraries, by the simple names of their classes. */
   private static final Map<String, String> SOURCES = new TreeMap<>();
@@ -98,6 +116,22 @@ final class LimitsDocTest {
 
     assertThat(classesWith(REJECTS)).hasSizeGreaterThan(30).isSubsetOf(listed);
     assertThat(SOURCES).containsKeys(WITHOUT_A_LIMIT.toArray(String[]::new));
+  }
+
+  @Test
+  void everyClassThatLimitsARateOrNamesALimitHasARow() {
+    List<String> listed = ROWS.stream().flatMap(row -> row.classes().stream()).toList();
+
+    assertThat(classesWith(REFUSES))
+        .filteredOn(name -> !listed.contains(name))
+        .hasSameElementsAs(WITHOUT_A_REFUSAL);
+  }
+
+  @Test
+  void aLimitByAddressCountsANetworkAsOneClient() {
+    assertThat(ROWS)
+        .filteredOn(row -> row.share().equals("address"))
+        .allSatisfy(row -> assertThat(SOURCES.get(row.classes().get(0))).contains("ClientNetwork"));
   }
 
   @Test

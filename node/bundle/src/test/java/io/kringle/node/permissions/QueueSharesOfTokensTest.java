@@ -8,14 +8,18 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage.CollectionReply;
+import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.sagas.messages.SagaMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +70,44 @@ final class QueueSharesOfTokensTest {
     assertThat(((RecordMessage.WriteAllReply) value(guarded.get(flood))).each())
         .filteredOn(ClientMessage.Busy.class::isInstance)
         .hasSize(4_096 / 8);
+  }
+
+  @Test
+  void aFloodOfLargeResponsesLeavesRoomForThoseOfOtherTokens() {
+    guarded.get(guarded.ring.joined(guarded.ring.add()));
+    guarded.get(guarded.ring.joined(guarded.ring.add()));
+    guarded.run(Duration.ofSeconds(30));
+    GuardedRing.Liar greedy = guarded.liar(GREEDY);
+    GuardedRing.Liar modest = guarded.liar(MODEST);
+    String name =
+        IntStream.range(0, 50)
+            .mapToObj(number -> "saga" + number)
+            .filter(each -> value(modest.ask(find(each))) instanceof CollectionReply)
+            .findFirst()
+            .orElseThrow();
+    guarded.get(guarded.member().sagas().saga(name, byte[].class).start("id", new byte[64_000]));
+    // The leader's lease runs out, and no follower confirms it for a while.
+    guarded.run(Duration.ofSeconds(10));
+    guarded.ring.pause(1, Duration.ofMillis(500));
+    guarded.ring.pause(2, Duration.ofMillis(500));
+
+    List<CompletableFuture<Result<Message>>> flood =
+        IntStream.range(0, 200).mapToObj(any -> greedy.send(find(name))).toList();
+    guarded.run(Duration.ofMillis(100));
+
+    assertThat(value(modest.ask(find(name)))).isInstanceOf(CollectionReply.class);
+    // Seven eighths of 8 MiB.
+    assertThat(flood.stream().map(each -> value(guarded.get(each))))
+        .filteredOn(reply -> !(reply instanceof ClientMessage.Busy))
+        .hasSizeBetween(110, 116);
+  }
+
+  private static CollectionRequest find(String name) {
+    return new CollectionRequest(
+        CollectionKind.SAGAS.collection("saga/" + name),
+        GuardedRing.encode(new SagaMessage.FindSaga(name, "id")),
+        true,
+        Optional.empty());
   }
 
   @Test

@@ -5,10 +5,10 @@ import io.kringle.common.Failure;
 import io.kringle.common.KeyedRateLimiter;
 import io.kringle.common.RateLimiter;
 import io.kringle.common.Result;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NodeLookup;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ final class MemberLookups {
   private final NodeLookup ring;
   private final Predicate<Id> isKnown;
   private final LongSupplier clock;
-  private final KeyedRateLimiter<InetAddress> byAddress =
+  private final KeyedRateLimiter<ClientNetwork> byAddress =
       new KeyedRateLimiter<>(PER_SECOND / 2.0, BURST / 2);
   private final RateLimiter rate = new RateLimiter(PER_SECOND, BURST);
   private final BoundedMap<Id, Lookup> recent = new BoundedMap<>(BURST);
@@ -43,7 +43,7 @@ final class MemberLookups {
   }
 
   /** Fails with {@code NOT_FOUND} if the ring has no such member, or none with an address. */
-  void find(Id id, InetAddress client, Consumer<Result<Peer>> done) {
+  void find(Id id, ClientNetwork client, Consumer<Result<Peer>> done) {
     long now = clock.getAsLong();
     Lookup lookup = recent.get(id);
     if (lookup == null || now - lookup.begun() > LIFETIME_NANOS) {

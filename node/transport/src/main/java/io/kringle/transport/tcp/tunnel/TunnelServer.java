@@ -1,8 +1,8 @@
 package io.kringle.transport.tcp.tunnel;
 
 import io.kringle.common.Failure;
-import io.kringle.common.KeyedRateLimiter;
 import io.kringle.common.Result;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NodeLookup;
@@ -49,8 +49,7 @@ public final class TunnelServer {
   private final Dialer dialer;
   private final Splicer splicer;
   private final Limits limits;
-  private final KeyedRateLimiter<Id> rate;
-  private int tunnels;
+  private final TunnelQuota quota;
   private long refusals;
 
   /**
@@ -76,7 +75,7 @@ public final class TunnelServer {
     this.dialer = dialer;
     this.splicer = splicer;
     this.limits = limits;
-    this.rate = new KeyedRateLimiter<>(limits.perSecond(), limits.burst());
+    this.quota = new TunnelQuota(limits);
   }
 
   /** Whether an accepted channel claims to come from a member that forwards for a client. */
@@ -91,7 +90,7 @@ public final class TunnelServer {
 
   /** Returns the number of tunnels that pass through this member. */
   public int tunnels() {
-    return tunnels;
+    return quota.size();
   }
 
   /** Returns the number of requests that this member could not serve. */
@@ -136,10 +135,7 @@ public final class TunnelServer {
       } else if (request.isForwarded() || ringHash.isEmpty()) {
         refuse(client, "a different node answers at this address", false);
       } else {
-        members.find(
-            request.member(),
-            ((InetSocketAddress) client.remoteAddress()).getAddress(),
-            found -> located(client, request, found));
+        members.find(request.member(), networkOf(client), found -> located(client, request, found));
       }
     }
 
@@ -148,7 +144,7 @@ public final class TunnelServer {
         Failure failure = error.failure();
         refuse(client, failure.message(), failure.kind() == Failure.Kind.NOT_FOUND);
       } else if (found instanceof Result.Ok<Peer> ok && client.isActive()) {
-        if (rate.tryTake(request.member(), 1, System.nanoTime())) {
+        if (quota.tryDial(networkOf(client), request.member(), System.nanoTime())) {
           forward(client, request, ok.value());
         } else {
           refuse(client, "the member opens too many tunnels at once; retry later", false);
@@ -179,21 +175,27 @@ public final class TunnelServer {
     }
 
     private void splice(Channel client, Channel member) {
-      if (tunnels >= limits.maxTunnels()) {
+      Runnable close =
+          () -> {
+            client.close();
+            member.close();
+          };
+      TunnelQuota.Tunnel tunnel = new TunnelQuota.Tunnel(networkOf(client), close);
+      if (!quota.tryAdd(tunnel)) {
         member.close();
         refuse(
             client,
-            "limit of " + tunnels + " tunnels reached (kringle.transport.max-clients)",
+            "limit of " + quota.size() + " tunnels reached (kringle.transport.max-clients)",
             false);
         return;
       }
-      tunnels++;
       spliced.run();
       while (client.pipeline().last() != null) {
         client.pipeline().removeLast();
       }
       Runnable greet = () -> client.writeAndFlush(acceptance());
-      splicer.join(client, member, BUFFER_BYTES, Splicer.Pace.UNLIMITED, greet, () -> tunnels--);
+      splicer.join(
+          client, member, BUFFER_BYTES, Splicer.Pace.UNLIMITED, greet, () -> quota.remove(tunnel));
     }
 
     @Override
@@ -203,6 +205,10 @@ public final class TunnelServer {
         onward.cancel();
       }
     }
+  }
+
+  private static ClientNetwork networkOf(Channel client) {
+    return ClientNetwork.of(((InetSocketAddress) client.remoteAddress()).getAddress());
   }
 
   private ByteBuf acceptance() {

@@ -3,6 +3,7 @@ package io.kringle.transport.tcp.tunnel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Result;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -23,7 +24,7 @@ final class MemberLookupsTest {
   private boolean finds(Id id, int host) throws UnknownHostException {
     AtomicBoolean isFound = new AtomicBoolean();
     InetAddress client = InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host});
-    lookups.find(id, client, result -> isFound.set(result.isOk()));
+    lookups.find(id, ClientNetwork.of(client), result -> isFound.set(result.isOk()));
     return isFound.get();
   }
 
