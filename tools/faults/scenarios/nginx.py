@@ -43,7 +43,6 @@ WEBRTC = '/v1/webrtc/events'
 class Proxy(Node):
     def __init__(self, ring):
         self.http_port = reserve_port(ring.resources)
-        # The workers of nginx run as another user if root starts it; these bodies are too small to be stored.
         (ring.work / 'nginx.conf').write_text(CONFIGURATION % (self.http_port, ring.nodes[0].http_port))
         process = subprocess.Popen([need('nginx', 'nginx'), '-p', ring.work, '-c', 'nginx.conf', '-e', 'nginx.log'])
         ring.resources.callback(process.wait)
@@ -60,27 +59,20 @@ class Stream:
         self.path = path
         self.limit = 10 * ring.slowdown
         self.events = queue.SimpleQueue()
-        self.is_open = True
         threading.Thread(target=self.read, args=[ring.events(proxy, path)], daemon=True).start()
         self.expect(lambda event: True, 'sign of life')
 
     def read(self, events):
-        try:
+        with contextlib.suppress(Unavailable):
             for event in events:
                 self.events.put(event)
-        except Unavailable:
-            pass
-        finally:
-            self.is_open = False
 
     def expect(self, condition, what):
         deadline = time.monotonic() + self.limit
         while time.monotonic() < deadline:
-            try:
+            with contextlib.suppress(queue.Empty):
                 if condition(self.events.get(timeout=0.2)):
                     return
-            except queue.Empty:
-                pass
         check(False, f'{self.path} delivered no {what} through nginx')
 
     def expect_data(self, text):
@@ -103,7 +95,8 @@ def run(ring):
                 {*STREAMS, SERVICE, PUSH, WEBRTC}, 'the routes with event streams')
 
     streams = [(Stream(ring, proxy, path), method, cause) for each in STREAMS.values() for path, method, cause in each]
-    signals = Stream(ring, proxy, WEBRTC)
+    # The node itself ends this stream unless a browser answers the challenge.
+    Stream(ring, proxy, WEBRTC).expect_data('challenge')
     service = Stream(ring, proxy, '/v1/services/s?concurrency=4')
 
     def deliver(text):
@@ -116,7 +109,6 @@ def run(ring):
     deliver('before')
     time.sleep(SILENCE)
     deliver('after')
-    check(signals.is_open, f'{WEBRTC} has ended')
 
     ring.call('POST', '/v1/blobs?name=b', 'content', node=proxy)
     check('event: done' in ring.call('POST', '/v1/blobs/b/push', node=proxy).text, 'a push has no result')
