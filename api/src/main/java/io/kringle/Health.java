@@ -6,7 +6,7 @@ import java.util.List;
  * Reports whether a node responds, whether it is ready for requests, and its problems. Each line
  * ends with the code of its {@link Finding}.
  *
- * @param isLive whether the node responds. If false, restart its process
+ * @param isLive whether the node responds, and its storage works. If false, restart its process
  * @param isReady whether the node has joined its ring and can serve all arcs that it stores. If
  *     false, send requests to other nodes
  * @param problems the current problems, one line each, including the reasons why the node is not

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -80,6 +81,29 @@ public interface ArcStorage extends StorageReader {
   default WritePressure pressure() {
     return WritePressure.NONE;
   }
+
+  /**
+   * Returns how long a commit takes, if the latest ones were all slow or one is overdue. Called
+   * after every turn that writes, so it must be cheap. Thread-safe in an engine that can block.
+   */
+  default Optional<Duration> slowCommits() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the error that has ended all writing, if any. What the engine has in memory may then
+   * differ from its files, so only a new instance can continue. Must be cheap.
+   */
+  default Optional<String> failure() {
+    return Optional.empty();
+  }
+
+  /**
+   * Checks after a {@link #failure} whether a new instance could write, without blocking.
+   *
+   * @param isWritable called at most once, in a later step
+   */
+  default void probe(Consumer<Boolean> isWritable) {}
 
   /** Returns the approximate size of all stored data; empty if the engine does not know it. */
   default OptionalLong storedBytes() {

@@ -9,6 +9,12 @@ public enum WritePressure {
   NONE,
 
   /**
+   * The disk is slow, or has recently been far behind. No write waits, but the node avoids leading.
+   * Replication derives this level; an engine does not report it.
+   */
+  SLOW,
+
+  /**
    * The storage is behind. Leaders delay new data, but followers take what their leader has
    * accepted, so that leases and bookkeeping do not wait behind it in the log.
    */

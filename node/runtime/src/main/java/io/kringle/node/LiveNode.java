@@ -316,6 +316,10 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<Health> health() {
+    Optional<Health> outage = supervisor.outage().map(HealthCheck::storageFailed);
+    if (outage.isPresent()) {
+      return calls.expose(CompletableFuture.completedFuture(outage.get()));
+    }
     return calls
         .expose(platform.health(calls.probe(ProtocolStack::health).onLoop().toCompletableFuture()))
         .onLoop()

@@ -4,6 +4,7 @@ import io.kringle.OnStop;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Peer;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Manages a node's life cycle: its start, any restarts after errors, and its stop. */
@@ -46,6 +47,11 @@ public interface Supervisor {
    * @throws IllegalStateException if the node was not started
    */
   Mailbox mailbox();
+
+  /** Returns the storage error, while the node has no instance because of one. */
+  default Optional<String> outage() {
+    return Optional.empty();
+  }
 
   /** Fails a start that is still joining the ring, for which {@link #stop} would have to wait. */
   default void cancelStart() {}

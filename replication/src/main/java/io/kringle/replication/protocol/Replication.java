@@ -33,6 +33,7 @@ import io.kringle.replication.internal.group.RingObserver;
 import io.kringle.replication.internal.group.SenderVerification;
 import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
+import io.kringle.replication.internal.group.StorageRecovery;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.internal.operations.HintTree;
@@ -105,6 +106,7 @@ public final class Replication {
   private final Ledgers ledgers;
   private final RingCollections collections;
   private final Backups backups;
+  private Optional<StorageRecovery> storageRecovery = Optional.empty();
   private boolean hasStarted;
 
   /** Creates the protocol, which does nothing before {@link #start}. */
@@ -252,6 +254,26 @@ public final class Replication {
     diskCheck.onOutdated(listener);
   }
 
+  /**
+   * Sets the task that restarts the node when its storage has failed and can be opened again.
+   * Without one, each replica stops at its next write, and stays so.
+   *
+   * @param restart called at most once
+   */
+  public void onStorageRecovered(Runnable restart) {
+    storageRecovery = Optional.of(new StorageRecovery(node, groups, restart));
+  }
+
+  /** Returns the error that has stopped this node's storage, if any. */
+  public Optional<String> storageFailure() {
+    return node.storage.failure();
+  }
+
+  /** Describes why this node's disk counts as slow, if it does. */
+  public Optional<String> slowDisk() {
+    return node.pressure.symptom();
+  }
+
   /** Describes the problem that keeps this node's disk from being used, if any. */
   public Optional<String> diskProblem() {
     return diskCheck.problem();
@@ -285,6 +307,7 @@ public final class Replication {
     long since = node.world.now() - node.config.stop().within().toNanos();
     node.leavingPeers.expire(node.ring.leafSet(), since);
     node.absences.expire(node.ring.leafSet(), since);
+    storageRecovery.ifPresent(StorageRecovery::tick);
     spaceMonitor.tick();
     initialReplicas.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
@@ -308,6 +331,7 @@ public final class Replication {
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();
+      node.pressure.probe();
       node.memberDisks.setCharges(node.spaceShares.charges());
     }
     diskGossip.send(groups.all());

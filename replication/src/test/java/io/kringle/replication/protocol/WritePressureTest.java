@@ -75,6 +75,21 @@ final class WritePressureTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HIGH", "STALLED"})
+  void aLeaderUnderLastingPressureHandsOverAndThePutSucceeds(WritePressure level) {
+    press(level, List.of(leader));
+
+    Cluster.Answer<WriteOutcome> put = beginPut();
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(put.get().isOk()).isTrue();
+    assertThat(leadsKey(leader)).isFalse();
+
+    press(WritePressure.NONE, List.of(leader));
+    cluster.run(Duration.ofSeconds(15));
+    assertThat(leadsKey(leader)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HIGH", "STALLED"})
   void lastingPressureFailsPutsButNotReads(WritePressure level) {
     press(level, cluster.live());
     assertPutIsOverloaded();
@@ -103,6 +118,8 @@ final class WritePressureTest {
   void oneStalledFollowerDelaysNobodyAndCatchesUpFromTheLog() {
     Cluster.Node stalled = followers.get(0);
     press(WritePressure.STALLED, List.of(stalled));
+    // Handing over its own arc writes a new term.
+    cluster.run(Duration.ofSeconds(5));
     long before = stalled.disk.bytes();
     long snapshots = leader.replication.stats().snapshots();
     for (int i = 0; i < 100; i++) {

@@ -312,7 +312,9 @@ public final class SimulatedRing<S> implements AutoCloseable {
     member(node).directory().records().delay(time);
   }
 
-  /** Sets whether a node's disk is full, so that all writes fail. */
+  /**
+   * Sets whether a node's disk is full, so that all writes fail. The node then recovers by itself.
+   */
   public void fullDisk(int node, boolean full) {
     member(node).directory().records().full(full);
   }

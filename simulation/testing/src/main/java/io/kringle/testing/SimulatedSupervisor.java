@@ -53,6 +53,7 @@ final class SimulatedSupervisor implements Supervisor {
         () -> {
           begun.accept(mailbox());
           calls.connect(mailbox());
+          instance.stack().replication().onStorageRecovered(this::reopenStorage);
           instance.inStep(stack -> instance.enter(result -> entered(result, joined)));
         });
     return joined;
@@ -84,6 +85,10 @@ final class SimulatedSupervisor implements Supervisor {
                   }
                   joined.complete(null);
                 });
+  }
+
+  private void reopenStorage() {
+    var unused = restart(() -> {});
   }
 
   /** Ends a client whose ring has been replaced. Its next start joins the new ring. */

@@ -13,18 +13,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves a node's known peers for its next start. Errors are only logged: an unreadable file is
- * ignored, and a failed write is repeated after the next change. Not thread-safe.
+ * ignored, and the caller repeats a failed write. Not thread-safe, except for {@link #takeFailure}.
  */
 public final class PeersFile {
   private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path file;
+  private final AtomicBoolean needsRetry = new AtomicBoolean();
+  private boolean isFailing;
 
   public PeersFile(Path file) {
     this.file = file;
@@ -61,9 +64,19 @@ public final class PeersFile {
     }
     try {
       AtomicFile.write(file, JSON.writeValueAsBytes(json));
+      isFailing = false;
     } catch (IOException unwritable) {
-      LOG.warn("cannot write {}: {}", file, unwritable.toString());
+      if (!isFailing) {
+        LOG.warn("cannot write {}: {}", file, unwritable.toString());
+      }
+      isFailing = true;
     }
+    needsRetry.set(isFailing);
+  }
+
+  /** Returns whether the last write has failed, once for each such write. */
+  public boolean takeFailure() {
+    return needsRetry.getAndSet(false);
   }
 
   private static RememberedPeers.Remembered read(JsonNode json) {

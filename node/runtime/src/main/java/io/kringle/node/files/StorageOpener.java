@@ -10,6 +10,7 @@ import io.kringle.replication.protocol.NoStorage;
 import io.kringle.replication.protocol.Redundancy;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.StorageFailedException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.StorageProvider;
 import java.io.IOException;
@@ -57,7 +58,8 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
     try {
       return open(data, options);
     } catch (IOException unreadable) {
-      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
+      String reason = String.valueOf(unreadable.getMessage());
+      throw ApiFailures.cannotStart(reason, new StorageFailedException(reason, unreadable));
     }
   }
 

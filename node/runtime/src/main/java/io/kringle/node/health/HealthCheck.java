@@ -8,6 +8,7 @@ import io.kringle.replication.Suspension;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.RingView;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -35,6 +36,16 @@ public sealed class HealthCheck permits MemberHealth {
         false, false, List.of(Finding.NODE_NOT_LIVE.tag(reason)), List.of(), List.of(), List.of());
   }
 
+  /** Returns the health of a node whose storage has failed with the given error. */
+  public static Health storageFailed(String error) {
+    String problem =
+        Finding.STORAGE_FAILED.tag(
+            ("the storage has failed (%s): free space on its disk, or repair the disk; the node"
+                 + " then reopens the storage by itself")
+                .formatted(error));
+    return new Health(false, false, List.of(problem), List.of(), List.of(), List.of());
+  }
+
   /**
    * Adds the findings of the process. They come first, because an expired certificate stops the
    * whole node, except for the warnings.
@@ -54,8 +65,12 @@ public sealed class HealthCheck permits MemberHealth {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  /** Returns the current health. */
+  /** Returns the current health. A failed storage hides all else, which is mostly its effect. */
   public Health check(Layers layers) {
+    Optional<String> storageFailure = replication.storageFailure();
+    if (storageFailure.isPresent()) {
+      return storageFailed(storageFailure.get());
+    }
     HealthReport report = new HealthReport();
     if (!ring.isActive()) {
       report.problem(Finding.NOT_IN_RING, "the node is not part of a ring");

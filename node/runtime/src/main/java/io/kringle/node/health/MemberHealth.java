@@ -90,6 +90,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     checkRisks(report);
     checkRedundancy(report);
     checkSpace(replication.stats().space(), report);
+    replication.slowDisk().ifPresent(symptom -> report.warning(Finding.DISK_SLOW, slow(symptom)));
     replication.spaceWarning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
     checkIntents(report);
     ring.otherRings().forEach(text -> report.problem(Finding.OTHER_RING, text));
@@ -174,11 +175,6 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)
         .forEach(arc -> report.problem(Finding.ARC_UNAVAILABLE, line(arc)));
-    int broken = replication.stats().broken();
-    if (broken > 0) {
-      report.problem(
-          Finding.STORAGE_FAILED, broken + " replicas stopped because their storage failed");
-    }
   }
 
   private String line(UnavailableArc arc) {
@@ -256,6 +252,12 @@ public final class MemberHealth extends HealthCheck implements RingListener {
           Finding.KEY_LOCKED,
           "unfinished transactions have locked %d more keys".formatted(stuck.size() - NAMED));
     }
+  }
+
+  private static String slow(String symptom) {
+    return ("the disk is slow (%s), so the node leaves the leadership to replicas with faster"
+            + " disks: find what else uses the disk, or replace it")
+        .formatted(symptom);
   }
 
   private static void checkSpace(StorageSpace space, HealthReport report) {

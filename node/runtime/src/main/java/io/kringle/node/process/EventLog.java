@@ -41,6 +41,8 @@ final class EventLog {
           "blob-expired",
           "blobs-left-behind",
           "disk-full",
+          "disk-slow",
+          "storage-failed",
           "writes-delayed",
           "memory-full",
           "reservation-refused",

@@ -44,6 +44,8 @@ interface NodeInstance {
     RING_REPLACED,
     /** The ring no longer accepts this process. Its data stays as it is. */
     REJECTED,
+    /** The storage has failed, and its disk takes writes again. */
+    STORAGE_RECOVERED,
     /** The node must restart as a new member without records. */
     OUTDATED
   }

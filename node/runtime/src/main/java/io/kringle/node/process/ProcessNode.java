@@ -248,6 +248,8 @@ final class ProcessNode implements NodeInstance {
     made.ring().listen(new PeerRecorder(bound));
     choice = choosing;
     made.replication().onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
+    made.replication()
+        .onStorageRecovered(() -> ending.complete(new Ending(Cause.STORAGE_RECOVERED, "")));
     bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
     bound.tunnel(
         config.seeds(),
@@ -273,7 +275,7 @@ final class ProcessNode implements NodeInstance {
   private void savePeers() {
     peersFile.ifPresent(
         file -> {
-          if (remembered.version() != savedPeers) {
+          if (remembered.version() != savedPeers || file.takeFailure()) {
             savedPeers = remembered.version();
             List<RememberedPeers.Remembered> snapshot = remembered.snapshot();
             disk.execute(() -> file.save(snapshot));
@@ -288,6 +290,11 @@ final class ProcessNode implements NodeInstance {
   /** Must not be called on the event loop. */
   boolean hasReplicas() {
     return CompletableFuture.supplyAsync(() -> !storage.metas().isEmpty(), runtime.loop()).join();
+  }
+
+  /** Returns how long a commit takes on a slow disk, even while one blocks the event loop. */
+  Optional<Duration> slowCommits() {
+    return storage.slowCommits();
   }
 
   int listeningPort() {

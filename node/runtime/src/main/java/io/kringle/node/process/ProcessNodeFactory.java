@@ -73,6 +73,18 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     }
   }
 
+  /** Names the disk if it is the reason why the node does not respond. */
+  void explainSilence(HealthReport report) {
+    Optional.ofNullable(last)
+        .flatMap(ProcessNode::slowCommits)
+        .ifPresent(
+            time ->
+                report.problem(
+                    Finding.DISK_SLOW,
+                    "the disk blocks the node (a write takes %d ms): repair or replace the disk"
+                        .formatted(time.toMillis())));
+  }
+
   /** Returns the effective value of {@code kringle.security.mode}. */
   String securityMode() {
     return security().mode().name().toLowerCase(Locale.ROOT);

@@ -197,6 +197,9 @@ final class ProcessPlatform implements Platform {
             health -> {
               HealthReport report = new HealthReport();
               instances.health(report);
+              if (!health.isLive()) {
+                instances.explainSilence(report);
+              }
               runtime.health(report);
               return HealthCheck.with(health, report);
             });

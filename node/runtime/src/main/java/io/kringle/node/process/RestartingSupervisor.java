@@ -12,11 +12,9 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.storage.DamagedStorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,15 +24,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Restarts a node whose protocol code throws, up to {@code kringle.restarts} times within {@code
- * kringle.restart-window}. The new instance shares only the files with the old one. The supervisor
- * has its own thread, on which it may block.
+ * kringle.restart-window}. Errors of the disk do not count: the node restarts until its storage
+ * opens. The new instance shares only the files with the old one. The supervisor has its own
+ * thread, on which it may block.
  */
 final class RestartingSupervisor implements Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingSupervisor.class);
@@ -43,6 +41,8 @@ final class RestartingSupervisor implements Supervisor {
    * The supervisor's timeout exceeds the ring's by this much, because the ring reports a reason.
    */
   private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private static final Duration REOPEN_INTERVAL = Duration.ofSeconds(2);
 
   private final NodeConfig config;
   private final NodeInstance.Factory factory;
@@ -57,6 +57,9 @@ final class RestartingSupervisor implements Supervisor {
 
   private volatile @Nullable NodeInstance current;
   private boolean stopping;
+
+  /** The storage error; while there is one, {@link #current} is closed and a restart is due. */
+  private volatile Optional<String> outage = Optional.empty();
 
   /** Creates a supervisor; see {@link io.kringle.node.Platform#supervisor} for the callbacks. */
   RestartingSupervisor(
@@ -74,12 +77,34 @@ final class RestartingSupervisor implements Supervisor {
 
   @Override
   public CompletionStage<NodeInstance> start() {
-    return CompletableFuture.supplyAsync(this::startFirst, thread);
+    return CompletableFuture.supplyAsync(this::startWhenDiskHasSpace, thread);
   }
 
   @Override
   public void cancelStart() {
     startCancelled.complete(null);
+  }
+
+  /** Other storage errors end the first start at once: most are mistakes in the settings. */
+  private NodeInstance startWhenDiskHasSpace() {
+    long begun = System.nanoTime();
+    while (true) {
+      try {
+        return startFirst();
+      } catch (KringleException failed) {
+        if (StorageErrors.fullDisk(failed).isEmpty()
+            || System.nanoTime() - begun > config.startTimeout().toNanos()
+            || startCancelled.isDone()) {
+          throw failed;
+        }
+        LOG.warn("{}: waiting for space, up to kringle.start-timeout", failed.getMessage());
+        calls.disconnect();
+        startCancelled
+            .copy()
+            .completeOnTimeout(null, REOPEN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
+      }
+    }
   }
 
   private NodeInstance startFirst() {
@@ -103,7 +128,7 @@ final class RestartingSupervisor implements Supervisor {
 
   private Result<OnStop> awaitPreparation() {
     NodeInstance present = current;
-    if (stopping || present == null) {
+    if (stopping || present == null || outage.isPresent()) {
       return Result.ok(OnStop.KEEP_PLACE);
     }
     CompletableFuture<Result<OnStop>> prepared = new CompletableFuture<>();
@@ -165,6 +190,7 @@ final class RestartingSupervisor implements Supervisor {
     CompletableFuture<Id> joined = new CompletableFuture<>();
     NodeInstance instance = factory.begin(thrown -> stepFailed(thrown, joined));
     current = instance;
+    outage = Optional.empty();
     try {
       begun.accept(instance.mailbox());
       calls.connect(instance.mailbox());
@@ -191,7 +217,7 @@ final class RestartingSupervisor implements Supervisor {
     } catch (KringleException failed) {
       current = null;
       instance.close();
-      if (damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(failed)) {
+      if (StorageErrors.damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(failed)) {
         return startInstance();
       }
       throw failed;
@@ -226,7 +252,7 @@ final class RestartingSupervisor implements Supervisor {
     NodeInstance old = instance();
     onOwnThread(
         () -> {
-          if (!stopping && old == current) {
+          if (!stopping && old == current && outage.isEmpty()) {
             closeForRestart(old);
             between.run();
             restart();
@@ -237,13 +263,17 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   private void end(NodeInstance old, NodeInstance.Ending ending) {
-    if (stopping || old != current) {
+    if (stopping || old != current || outage.isPresent()) {
       return;
     }
     switch (ending.cause()) {
       case RING_ABANDONED -> {
         closeForRestart(old);
         enterAnotherRing();
+      }
+      case STORAGE_RECOVERED -> {
+        closeForRestart(old);
+        restart();
       }
       case OUTDATED -> {
         // The other members of the groups have the records.
@@ -289,10 +319,15 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   private void restartAfter(Throwable thrown) {
-    if (stopping) {
+    if (stopping || outage.isPresent()) {
       return;
     }
     closeForRestart(instance());
+    Optional<String> storageError = StorageErrors.passing(thrown);
+    if (storageError.isPresent()) {
+      awaitStorage(storageError.get());
+      return;
+    }
     if (!mayStartAgain()) {
       giveUp(
           new KringleException(
@@ -319,24 +354,42 @@ final class RestartingSupervisor implements Supervisor {
 
   /** Returns whether the node starts as a new member next, because its records are damaged. */
   private boolean giveUpDamaged(Throwable thrown) {
-    return damage(thrown).filter(factory::giveUpDamaged).isPresent();
-  }
-
-  /** Describes the damage, if damaged records caused the failure. */
-  private static Optional<String> damage(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .filter(DamagedStorageException.class::isInstance)
-        .findFirst()
-        .map(Throwable::getMessage);
+    return StorageErrors.damage(thrown).filter(factory::giveUpDamaged).isPresent();
   }
 
   private void restart() {
+    NodeInstance closed = instance();
     try {
       startInstance();
       restarted.run();
     } catch (KringleException failed) {
-      giveUp(failed);
+      current = closed;
+      StorageErrors.passing(failed).ifPresentOrElse(this::awaitStorage, () -> giveUp(failed));
     }
+  }
+
+  /** Restarts a closed node later. Waiting here would block a stop. */
+  private void awaitStorage(String error) {
+    if (outage.isEmpty()) {
+      LOG.error("{}: the node is down, and keeps trying to open its storage", error);
+    }
+    outage = Optional.of(error);
+    calls.disconnect();
+    calls.failHeld("the storage of this node has failed: " + error);
+    Runnable retry =
+        () -> {
+          if (!stopping) {
+            restart();
+          }
+        };
+    CompletableFuture.delayedExecutor(
+            REOPEN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS, this::onOwnThread)
+        .execute(retry);
+  }
+
+  @Override
+  public Optional<String> outage() {
+    return outage;
   }
 
   private void giveUp(KringleException why) {
@@ -351,7 +404,9 @@ final class RestartingSupervisor implements Supervisor {
     }
     stopping = true;
     NodeInstance present = current;
-    if (present != null) {
+    if (outage.isPresent()) {
+      calls.close();
+    } else if (present != null) {
       CompletableFuture<Boolean> left = new CompletableFuture<>();
       present.mailbox().tell(stack -> stack.lifecycle().stop(() -> left.complete(true)));
       try {

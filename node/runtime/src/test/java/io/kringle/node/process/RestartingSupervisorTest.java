@@ -12,13 +12,18 @@ import io.kringle.node.spi.OperationTimers;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.storage.StorageFailedException;
 import io.kringle.testkit.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,6 +46,7 @@ final class RestartingSupervisorTest {
   private CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private Runnable closing = () -> {};
   private Runnable forgetting = () -> {};
+  private Consumer<Throwable> stepFailed = thrown -> {};
   private BooleanSupplier standsBy = () -> false;
 
   /** Takes every step at once. */
@@ -88,6 +94,7 @@ final class RestartingSupervisorTest {
 
     @Override
     public NodeInstance begin(Consumer<Throwable> broken) {
+      stepFailed = broken;
       return next.get();
     }
 
@@ -172,6 +179,60 @@ final class RestartingSupervisorTest {
     assertThatThrownBy(() -> Await.join(asked)).hasCauseInstanceOf(KringleException.class);
     assertThatThrownBy(() -> Await.join(calls.read(stack -> "read")))
         .hasMessageContaining("closed");
+  }
+
+  private static IOException storageError(String message) {
+    return new StorageFailedException(message, new IOException(message));
+  }
+
+  private Instance openUnless(boolean isFailing, String error) {
+    if (isFailing) {
+      throw ApiFailures.cannotStart(error, storageError(error));
+    }
+    return new Instance(CompletableFuture.completedFuture(RING));
+  }
+
+  @Test
+  void aNodeWhoseStorageDoesNotOpenSaysWhyAndRestartsWhenItDoes() {
+    AtomicBoolean isFailing = new AtomicBoolean();
+    CompletableFuture<Void> restarted = new CompletableFuture<>();
+    RestartingSupervisor supervisor =
+        supervisor(() -> openUnless(isFailing.get(), "read-only"), () -> restarted.complete(null));
+    Await.join(supervisor.start());
+
+    isFailing.set(true);
+    stepFailed.accept(new UncheckedIOException(storageError("I/O error")));
+    Await.await().until(() -> supervisor.outage().equals(Optional.of("read-only")));
+    assertThatThrownBy(() -> Await.join(calls.read(stack -> "read")))
+        .hasMessageContaining("the storage of this node has failed: read-only");
+
+    isFailing.set(false);
+    Await.join(restarted);
+    assertThat(supervisor.outage()).isEmpty();
+    assertThat(Await.join(calls.<String>read(stack -> "read"))).isEqualTo("read");
+  }
+
+  @Test
+  void aNodeThatWaitsForItsStorageCanBeStopped() {
+    AtomicBoolean isFailing = new AtomicBoolean();
+    RestartingSupervisor supervisor =
+        supervisor(() -> openUnless(isFailing.getAndSet(true), "I/O error"), () -> {});
+    Await.join(supervisor.start());
+    stepFailed.accept(new UncheckedIOException(storageError("I/O error")));
+
+    assertThat(Await.join(supervisor.prepareStop()).isOk()).isTrue();
+    Await.join(supervisor.stop());
+  }
+
+  @Test
+  void theFirstStartWaitsForSpaceButForNoOtherStorageError() {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    RestartingSupervisor full =
+        supervisor(() -> openUnless(isFull.getAndSet(false), "No space left on device"), () -> {});
+    RestartingSupervisor denied = supervisor(() -> openUnless(true, "Permission denied"), () -> {});
+
+    Await.join(full.start());
+    assertThatThrownBy(() -> Await.join(denied.start())).hasMessageContaining("Permission denied");
   }
 
   @Test

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -26,6 +28,12 @@ final class LogScan {
   private static final int TYPE_AT = 6;
   private static final int MASK_DELTA = 0xa282ead8;
   private static final int MASK_ROTATION = 17;
+
+  /** The record that begins each log, with the number, size and last sequence of the one before. */
+  private static final int PREDECESSOR_BYTES = HEADER + 3 * Long.BYTES;
+
+  private static final Pattern SHORT_LOG =
+      Pattern.compile("Mismatched size of the WAL of log number (\\d+)");
 
   private final ByteBuffer log;
   private final CRC32C checksum = new CRC32C();
@@ -52,6 +60,36 @@ final class LogScan {
       }
     }
     return new Finding(isTorn, Optional.empty());
+  }
+
+  /**
+   * Deletes the logs after one that an error reports as too short, if they hold no writes. After a
+   * failed write, RocksDB begins a new log that counts the failed bytes in its predecessor, which
+   * is really the last log, with a truncated tail.
+   *
+   * @return whether any log was deleted
+   */
+  static boolean dropEmptySuccessors(Path directory, String error) throws IOException {
+    Matcher shortLog = SHORT_LOG.matcher(error);
+    if (!shortLog.find()) {
+      return false;
+    }
+    long number = Long.parseLong(shortLog.group(1));
+    List<Path> later = logs(directory).stream().filter(log -> number(log) > number).toList();
+    for (Path each : later) {
+      if (Files.size(each) > PREDECESSOR_BYTES) {
+        return false;
+      }
+    }
+    // The newest goes first, so that a crash leaves no gap.
+    for (int i = later.size() - 1; i >= 0; i--) {
+      Files.delete(later.get(i));
+    }
+    return !later.isEmpty();
+  }
+
+  private static long number(Path log) {
+    return Long.parseLong(log.getFileName().toString().replace(".log", ""));
   }
 
   /** Lists the write-ahead logs of a directory, oldest first. */

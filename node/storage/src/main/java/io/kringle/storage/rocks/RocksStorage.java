@@ -10,6 +10,7 @@ import io.kringle.replication.WritePressure;
 import io.kringle.ring.Arc;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.ReadMetrics;
+import io.kringle.storage.StorageFailedException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.SyncMetrics;
 import io.kringle.storage.table.Change;
@@ -21,6 +22,7 @@ import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
 import io.kringle.storage.table.TableStorage;
+import io.kringle.storage.table.WriteLatency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -50,9 +52,9 @@ import org.rocksdb.WALRecoveryMode;
  * every later commit fails with {@code UNAVAILABLE} and the same message, until the storage is
  * reopened. A failed read throws {@link UncheckedIOException}.
  *
- * <p>Not thread-safe, except for {@link #syncs()}. With {@link Durability#FSYNC}, a dedicated
- * thread waits for the disk. A commit never waits for a flush or a compaction, so callers must heed
- * {@link #pressure}.
+ * <p>Not thread-safe, except for {@link #syncs()} and {@link #slowCommits}. With {@link
+ * Durability#FSYNC}, a dedicated thread waits for the disk. A commit never waits for a flush or a
+ * compaction, so callers must heed {@link #pressure}.
  */
 public final class RocksStorage extends TableStorage implements SyncMetrics, ReadMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
@@ -76,6 +78,8 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private final Optional<ExecutorService> syncThread;
   private final Optional<GroupSync> syncs;
   private final AtomicLong syncCount = new AtomicLong();
+  private final WriteLatency writeLatency = new WriteLatency();
+  private final WriteLatency syncLatency = new WriteLatency();
 
   /** The first failure. Set once, by the node's thread or the sync thread. */
   private volatile Optional<String> fault = Optional.empty();
@@ -121,6 +125,9 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
           RocksTables.open(directory, options, WALRecoveryMode.TolerateCorruptedTailRecords);
       return new RocksStorage(directory, tables, options);
     } catch (DamagedStorageException garbled) {
+      if (LogScan.dropEmptySuccessors(directory, String.valueOf(garbled.getMessage()))) {
+        return open(directory, options);
+      }
       if (LogScan.scanDirectory(directory).isTorn()) {
         return openBeforeDamage(directory, options);
       }
@@ -155,12 +162,13 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   }
 
   private static ExecutorService newSyncThread() {
-    return Executors.newSingleThreadExecutor(
-        task -> {
-          Thread thread = new Thread(task, "kringle-sync");
-          thread.setDaemon(true);
-          return thread;
-        });
+    return Executors.newSingleThreadExecutor(task -> daemon(task, "kringle-sync"));
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
   }
 
   @Override
@@ -195,7 +203,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private Result<Void> write(Batch batch) {
     checkOpen();
     List<Change> changes = ((ChangeBatch) batch).take();
+    long bytesBefore = tables.writtenBytes();
+    writeLatency.begin(System.nanoTime());
     Result<Void> written = unlessFaulty(() -> tables.write(changes));
+    writeLatency.end(System.nanoTime(), tables.writtenBytes() - bytesBefore);
     if (written.isOk()) {
       reads.written(changes);
       reclaimer.written(changes);
@@ -221,9 +232,19 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private Result<Void> sync() {
     syncCount.incrementAndGet();
     long start = System.nanoTime();
+    syncLatency.begin(start);
     Result<Void> result = unlessFaulty(tables::sync);
-    syncListener.accept(System.nanoTime() - start);
+    long end = System.nanoTime();
+    syncLatency.end(end, 0);
+    syncListener.accept(end - start);
     return result;
+  }
+
+  @Override
+  public Optional<Duration> slowCommits() {
+    long now = System.nanoTime();
+    Optional<Duration> write = writeLatency.ifSlow(now);
+    return write.isPresent() ? write : syncLatency.ifSlow(now);
   }
 
   /** A compaction writes its output before it deletes its input. */
@@ -261,11 +282,26 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
         .orElse(Done.RESULT);
   }
 
-  /** Records the first failure only. */
+  /** Records the first failure only, unless a sync has overtaken the write that knows the cause. */
   private synchronized void remember(RocksDBException e) {
-    if (fault.isEmpty()) {
+    if (fault.filter(first -> !first.contains("previous error")).isEmpty()) {
       fault = Optional.of("storage: " + directory + ": " + e.getMessage());
     }
+  }
+
+  @Override
+  public Optional<String> failure() {
+    return fault;
+  }
+
+  @Override
+  public void probe(Consumer<Boolean> isWritable) {
+    Runnable probe =
+        () -> {
+          boolean result = DiskProbe.isWritable(directory, reserveBytes);
+          step.execute(() -> isWritable.accept(result));
+        };
+    daemon(probe, "kringle-disk-probe").start();
   }
 
   @Override
@@ -277,7 +313,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       measuredAt = now;
       measuredAtBytes = tables.writtenBytes();
     }
-    StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
+    StorageSpace space = new StorageSpace.Disk(freeBytes, reserveBytes);
     if (fault.isEmpty() && !closed) {
       reclaimer.check(space.isLow() || isShortOfSpace);
       unlessFaulty(tables::flushIdleDeletes);
@@ -373,7 +409,9 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     remember(e);
     String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
     return new UncheckedIOException(
-        RocksDamage.isDamage(e) ? new DamagedStorageException(what, e) : new IOException(what, e));
+        RocksDamage.isDamage(e)
+            ? new DamagedStorageException(what, e)
+            : new StorageFailedException(what, e));
   }
 
   /** For tests. */

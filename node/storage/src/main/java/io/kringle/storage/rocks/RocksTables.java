@@ -77,6 +77,7 @@ final class RocksTables implements AutoCloseable {
       throw new IOException(
           "storage directory " + directory + " cannot be created or written: " + e, e);
     }
+    TableFiles before = TableFiles.list(directory);
     RocksTuning tuning =
         new RocksTuning(options.durability(), options.settings(RocksMemory.class), damage);
     try {
@@ -86,6 +87,9 @@ final class RocksTables implements AutoCloseable {
       return new RocksTables(tuning, database, families);
     } catch (RocksDBException e) {
       tuning.close();
+      if (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
+        before.deleteNewer();
+      }
       throw RocksDamage.isDamage(e)
           ? RocksDamage.describe(directory, e)
           : new IOException(describe(directory, e), e);
@@ -318,7 +322,7 @@ final class RocksTables implements AutoCloseable {
     database.compactRange(family(table), null, null, options);
   }
 
-  private ColumnFamilyHandle family(Table table) {
+  ColumnFamilyHandle family(Table table) {
     return switch (table) {
       case META -> families.get(1);
       case LOG -> families.get(2);

@@ -21,11 +21,14 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TableProperties;
@@ -284,9 +288,65 @@ final class RocksStorageTest extends StorageContract {
     batch.putMeta(9, bytes("after the fault"));
     storage.commit(batch, later::add);
     assertThat(later).containsExactly(first);
+    assertThat(storage.failure()).hasValueSatisfying(e -> assertThat(first.toString()).contains(e));
+    assertThat(isWritable(storage)).isFalse();
+    Files.createDirectory(directory);
+    assertThat(isWritable(storage)).isTrue();
+    Await.await().until(() -> storage.space().level() == SpaceLevel.OK);
     storage.close();
     steps.run();
     assertThat(later).hasSize(1);
+  }
+
+  /** RocksDB begins a new log after a failed write, and may be closed before it has flushed. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogOfAnotherSizeIsDamageOnlyIfALaterLogHasWrites(boolean hasLaterWrite) throws Exception {
+    Path directory = temporary.resolve("running");
+    Path copy = Files.createDirectory(temporary.resolve("copy"));
+    RocksStorage running = open(directory, Durability.OS);
+    commitWrite(running, 1);
+    commitWrite(running, 2);
+    running.tables().database().pauseBackgroundWork();
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(false)) {
+      running.tables().database().flush(options, running.tables().family(Table.RECORDS));
+    }
+    if (hasLaterWrite) {
+      commitWrite(running, 3);
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(file.getFileName()));
+      }
+    }
+    running.tables().database().continueBackgroundWork();
+    running.close();
+    assertThat(LogScan.logs(copy)).hasSize(2);
+    Path first = LogScan.logs(copy).get(0);
+    // The beginning of a failed write, of which the next log has recorded another size.
+    Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 5), StandardOpenOption.APPEND);
+
+    if (hasLaterWrite) {
+      assertThatThrownBy(() -> open(copy, Durability.OS))
+          .isInstanceOf(DamagedStorageException.class);
+    } else {
+      RocksStorage reopened = open(copy, Durability.OS);
+      assertThat(reopened.record(Id.ofKey("k2"), "k2")).contains(bytes("v2"));
+      reopened.close();
+    }
+  }
+
+  private boolean isWritable(RocksStorage storage) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    storage.probe(result::complete);
+    Await.await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              steps.run();
+              return result.isDone();
+            });
+    return result.join();
   }
 
   @ParameterizedTest

@@ -11,14 +11,17 @@ import java.util.function.Consumer;
 
 /**
  * Transfers leadership (Ongaro 2014, section 3.10): the leader stops taking writes, and sends
- * TimeoutNow once the successor has caught up. It aborts after a second. Writes wait meanwhile, and
- * are then redirected, or resumed after an abort; rejecting them earlier would only cause futile
- * retries with growing back-off.
+ * TimeoutNow once the successor has caught up. It aborts after a timeout. Writes wait meanwhile,
+ * and are then redirected, or resumed after an abort; rejecting them earlier would only cause
+ * futile retries with growing back-off.
  *
  * <p>Invariant: at most {@value #MAX_HELD} writes wait; more are rejected.
  */
 public final class LeadershipTransfer {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The writes of a slow disk may delay each turn, and an abort would keep it in the way. */
+  private static final long SLOW_DISK_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final int MAX_HELD = 1_024;
 
@@ -82,7 +85,8 @@ public final class LeadershipTransfer {
       return;
     }
     Optional<MemberProgress> next = successor.flatMap(members::progress);
-    if (next.isEmpty() || replica.node.world.now() - since > TIMEOUT_NANOS) {
+    long timeout = replica.node.pressure.isSlow() ? SLOW_DISK_TIMEOUT_NANOS : TIMEOUT_NANOS;
+    if (next.isEmpty() || replica.node.world.now() - since > timeout) {
       abort();
     } else if (next.get().match == replica.log.last()
         && next.get().knownCommit == replica.commit()) {

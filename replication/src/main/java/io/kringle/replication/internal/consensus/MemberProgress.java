@@ -103,6 +103,11 @@ public final class MemberProgress {
     return heardAt;
   }
 
+  /** Whether the member's disk is neither slow nor behind. */
+  public boolean keepsUp() {
+    return pressure == WritePressure.NONE;
+  }
+
   public boolean hasSpace() {
     return hasSpace;
   }

@@ -309,22 +309,32 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Transfers leadership to the arc's owner. A leader that should not be a member, or is out of
-   * space, transfers it to any ready member.
+   * Transfers leadership to the arc's owner, unless that would trade a fast disk for a slow one. A
+   * leader with a slow disk transfers it to any member that keeps up; one that should not be a
+   * member, or is out of space, to any ready member.
    */
   private void handOver(Configuration now, List<Peer> desired) {
     Peer owner = desired.get(0);
-    if ((node.isSelf(owner) && node.spaceLevel() == SpaceLevel.OK)
-        || (!rested && isCoolingDown())) {
+    boolean isSlow = node.pressure.isSlow();
+    boolean mustYield =
+        node.spaceLevel() != SpaceLevel.OK || !Configuration.contains(desired, node.self());
+    if ((node.isSelf(owner) && !mustYield && !isSlow) || (!rested && isCoolingDown())) {
       return;
     }
-    Optional<Peer> successor = Optional.of(owner).filter(peer -> isReady(now, peer));
-    boolean toAnyMember =
-        node.spaceLevel() != SpaceLevel.OK || !Configuration.contains(desired, node.self());
-    if (successor.isEmpty() && toAnyMember) {
-      successor = desired.stream().filter(peer -> isReady(now, peer)).findFirst();
-    }
-    successor.ifPresent(this::handOver);
+    List<Peer> ready = desired.stream().filter(peer -> isReady(now, peer)).toList();
+    ready.stream()
+        .filter(peer -> keepsUp(peer) && (mustYield || isSlow || peer.equals(owner)))
+        .findFirst()
+        .or(
+            () ->
+                ready.stream()
+                    .filter(peer -> mustYield || (isSlow && peer.equals(owner)))
+                    .findFirst())
+        .ifPresent(this::handOver);
+  }
+
+  private boolean keepsUp(Peer member) {
+    return leadership.progress(member).filter(MemberProgress::keepsUp).isPresent();
   }
 
   /**

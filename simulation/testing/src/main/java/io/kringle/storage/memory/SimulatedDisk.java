@@ -17,6 +17,7 @@ import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
 import io.kringle.storage.table.TableStorage;
+import io.kringle.storage.table.WriteLatency;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class SimulatedDisk {
   public static final Duration QUICK = Duration.ofMillis(1);
 
   private static final int MISS_INTERVAL = 3;
+  private static final String NO_SPACE = "no space left on disk";
 
   private final Deque<List<Change>> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
@@ -266,6 +268,11 @@ public final class SimulatedDisk {
     private final World world;
     private final Tables tables;
     private final Optional<SimulatedCache> cache;
+    private final WriteLatency latency = new WriteLatency();
+
+    /** When each pending batch was committed. */
+    private final Deque<Long> begunAt = new ArrayDeque<>();
+
     private long lastDue;
     private boolean closed;
 
@@ -281,19 +288,39 @@ public final class SimulatedDisk {
       List<Change> changes = ((ChangeBatch) batch).take();
       faulty |= full;
       if (faulty) {
-        callback.accept(Result.failed(Failure.Kind.UNAVAILABLE, "no space left on disk"));
+        callback.accept(Result.failed(Failure.Kind.UNAVAILABLE, NO_SPACE));
         return;
       }
       tables.commit(changes);
       cache.ifPresent(rows -> rows.written(changes));
       inFlight.add(changes);
+      begunAt.add(world.now());
+      latency.begin(begunAt.getFirst());
       lastDue = Math.max(lastDue, world.now() + delay.toNanos());
       world.after(
           Duration.ofNanos(lastDue - world.now()),
           () -> {
             durable.commit(inFlight.removeFirst());
+            begunAt.removeFirst();
+            latency.end(world.now(), 0);
+            Optional.ofNullable(begunAt.peekFirst()).ifPresent(latency::begin);
             callback.accept(Done.RESULT);
           });
+    }
+
+    @Override
+    public Optional<Duration> slowCommits() {
+      return latency.ifSlow(world.now());
+    }
+
+    @Override
+    public Optional<String> failure() {
+      return faulty ? Optional.of(NO_SPACE) : Optional.empty();
+    }
+
+    @Override
+    public void probe(Consumer<Boolean> isWritable) {
+      world.after(delay, () -> isWritable.accept(!full));
     }
 
     @Override
