@@ -100,6 +100,30 @@ class OverloadedRingTest {
     return () -> IntStream.range(open(), count).forEach(any -> call(operation));
   }
 
+  /**
+   * Returns the best throughput at several concurrencies: too few calls leave links idle, and too
+   * many are repeated. Each round begins and ends idle, so it counts no work of another round.
+   *
+   * @param least the concurrency up to which it goes even if the throughput has stopped rising
+   */
+  private double capacity(IntFunction<KringleFuture<?>> operation, int least) {
+    double best = 0;
+    boolean isRising = true;
+    for (int concurrency = 8; concurrency <= least || isRising; concurrency *= 2) {
+      Duration begun = ring.now();
+      int before = ended.size();
+      goodput(2, keepOpen(concurrency, operation));
+      while (open() > 0) {
+        ring.run(TICK);
+      }
+      long served = ended.stream().skip(before).filter(each -> each.failure() == null).count();
+      double throughput = served * 1e3 / ring.now().minus(begun).toMillis();
+      isRising = throughput > 1.15 * best;
+      best = Math.max(best, throughput);
+    }
+    return best;
+  }
+
   @ParameterizedTest
   @MethodSource("commonLanes")
   void tenTimesTheCapacityKeepsGoodputAndLeases(String lane) {
@@ -130,15 +154,17 @@ class OverloadedRingTest {
           .network()
           .limit(400, message -> 1 + LaneOperations.payloadBytes(message) / 500);
     }
-    goodput(1, keepOpen(64, operation));
-    double capacity = goodput(2, keepOpen(64, operation));
+    // Acquisitions gain from batches only at a high concurrency.
+    double capacity = capacity(operation, name.equals("lease_acquire") ? 1_024 : 64);
     Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
 
     goodput((int) timeout.toSeconds() * 2, load);
     Duration settled = ring.now();
     double goodput = goodput(4, load);
 
-    assertThat(goodput).isGreaterThan(0.9 * capacity);
+    // The guide names these two among its limits.
+    assertThat(goodput).isGreaterThan((name.matches("enqueue|flood") ? 0.75 : 0.9) * capacity);
+    assertThat(capacity).as("a capacity that is not too low").isGreaterThan(0.8 * goodput);
     assertThat(lease.isValid()).isTrue();
     assertThat(failures()).containsOnlyKeys(Kind.OVERLOADED);
     List<Duration> refusals =
