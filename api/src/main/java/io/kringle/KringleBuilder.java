@@ -44,6 +44,15 @@ public interface KringleBuilder {
   }
 
   /**
+   * Lets a client start while its ring is down, for an application that can work without the ring,
+   * such as one that only caches. The start waits at most 3 s for a member. Until the client has
+   * connected, which it keeps trying, it is not ready and its calls fail. A member ignores this.
+   */
+  default KringleBuilder optionalRing() {
+    return set("ring.optional", true);
+  }
+
+  /**
    * Sets the address at which other nodes reach this node, as {@code host:port}, if it differs from
    * {@link #listen}.
    */

@@ -141,7 +141,7 @@ class SecurityDocTest {
       String ring = commands.get(1).replace("7070", port(node));
       assertThat(bash(List.of(ring), "")).contains(node.id());
       assertThat(bash(List.of("! " + ring.replaceAll(" --ca .*", "") + " 2>&1"), ""))
-          .contains("has an untrusted certificate (pass its issuer with --ca)");
+          .contains("the certificate is not trusted: pass its issuer");
     }
   }
 

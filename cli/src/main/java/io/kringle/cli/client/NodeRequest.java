@@ -1,5 +1,6 @@
 package io.kringle.cli.client;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -259,7 +260,7 @@ public final class NodeRequest {
       return new EventStreamReader(new IdleTimeoutStream(response.body(), IDLE_TIMEOUT));
     } catch (TimeoutException e) {
       pending.cancel(true);
-      throw unreachable(new HttpTimeoutException("no response"));
+      throw unreachable(new HttpTimeoutException("request timed out"));
     } catch (ExecutionException e) {
       throw unreachable(e.getCause() == null ? e : e.getCause());
     } catch (IOException e) {
@@ -297,35 +298,14 @@ public final class NodeRequest {
         return ofTheBody;
       }
     }
+    String reason = ConnectionFailures.explain(cause);
     if (client.size() > 1 && isUnsent(cause)) {
       return new CommandFailure(
-          Exit.UNAVAILABLE, "none of the nodes " + client.nodes() + " can be reached");
+          Exit.UNAVAILABLE,
+          "none of the nodes %s can be reached; at %s: %s".formatted(client.nodes(), base, reason));
     }
+    String outcome = isUnsent(cause) ? "cannot be reached" : "did not respond";
     return new CommandFailure(
-        Exit.UNAVAILABLE,
-        "the node at " + base + " " + describe(cause) + "; select another node with --node URL");
-  }
-
-  private static String describe(Throwable cause) {
-    String message = String.valueOf(cause.getMessage());
-    if (cause instanceof HttpTimeoutException) {
-      return "did not respond in time";
-    } else if (cause instanceof ConnectException) {
-      return "cannot be reached";
-    } else if (cause instanceof SSLException) {
-      return describeTls(message);
-    }
-    return "closed the connection: " + message;
-  }
-
-  /** The JDK tells these failures apart only by their messages. */
-  private static String describeTls(String message) {
-    if (message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
-      return "does not use TLS: use http:// instead of https://";
-    } else if (message.contains("No subject alternative") || message.contains("No name matching")) {
-      return "has a certificate for other hosts (renew it with 'ring-key admit --hosts'): "
-          + message;
-    }
-    return "has an untrusted certificate (pass its issuer with --ca): " + message;
+        Exit.UNAVAILABLE, "the node at %s %s: %s".formatted(base, outcome, reason));
   }
 }

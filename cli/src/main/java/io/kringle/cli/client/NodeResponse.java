@@ -1,5 +1,6 @@
 package io.kringle.cli.client;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.HttpJson;
@@ -68,6 +69,11 @@ public final class NodeResponse {
     };
   }
 
+  /** A node explains these statuses in a problem document, but a proxy does not. */
+  private boolean isProxyError() {
+    return status() >= 502 && status() <= 504;
+  }
+
   private boolean isFenced() {
     try {
       return "urn:kringle:fenced".equals(HttpJson.read(body, ProblemJson.class).type());
@@ -78,7 +84,8 @@ public final class NodeResponse {
 
   /** Returns the explanation in a problem document (RFC 9457), or else the status. */
   public String problem() {
-    String fallback = "HTTP " + status() + " from " + head.uri();
+    String fallback =
+        "HTTP " + status() + " from " + head.uri() + (isProxyError() ? ": " + ConnectionFailures.NO_NODE : "");
     try {
       ProblemJson problem = HttpJson.read(body, ProblemJson.class);
       // A proxy may send other JSON, which leaves the fields null.

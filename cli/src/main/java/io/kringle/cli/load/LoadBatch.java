@@ -1,5 +1,6 @@
 package io.kringle.cli.load;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
@@ -120,7 +121,7 @@ public final class LoadBatch {
 
   private Retry unreachable(List<Row> rows, Throwable failure) {
     return new Retry(
-        rows, "the node at " + node.base() + " cannot be reached: " + failure.getMessage());
+        rows, "the node at " + node.base() + " cannot be reached: " + ConnectionFailures.explain(failure));
   }
 
   private Retry report(List<Row> rows, NodeResponse response) {

@@ -1,5 +1,10 @@
 package io.kringle.cli.security;
 
+import javax.net.ssl.SSLException;
+import java.net.UnknownHostException;
+import java.net.SocketTimeoutException;
+import java.net.SocketException;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.KringleException;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
@@ -65,6 +70,9 @@ final class RingKeyAcceptCommand implements Runnable {
       throw CommandFailure.failed(
           "cannot connect to %s: the invitation is used up or has expired"
               .formatted(invitation.at()));
+    } catch (SocketException | SocketTimeoutException | UnknownHostException | SSLException broken) {
+      throw CommandFailure.failed(
+          "no certificate from " + invitation.at() + ": " + ConnectionFailures.explain(broken));
     } catch (KringleException | IOException failed) {
       throw CommandFailure.failed(
           "no certificate from " + invitation.at() + ": " + failed.getMessage());

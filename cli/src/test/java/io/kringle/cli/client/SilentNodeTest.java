@@ -27,7 +27,7 @@ class SilentNodeTest {
 
       assertThatThrownBy(() -> node.get("/v1/watch").stream(TIMEOUT))
           .isInstanceOf(CommandFailure.class)
-          .hasMessageContaining("did not respond in time");
+          .hasMessageContaining("did not respond: no response in time");
     }
   }
 
@@ -39,7 +39,7 @@ class SilentNodeTest {
 
       assertThatThrownBy(() -> node.post("/v1/blobs").awaitWhileAlive(transfer, TIMEOUT, TIMEOUT))
           .isInstanceOf(CommandFailure.class)
-          .hasMessageContaining("did not respond in time");
+          .hasMessageContaining("did not respond: no response in time");
       assertThat(transfer).isCancelled();
     }
   }

@@ -141,7 +141,7 @@ public final class NodeStack implements ProtocolStack {
             ? new ClientRing(network, config.ring(), self, remembered)
             : new Ring(
                 network, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
-    unreachable = new UnreachableMembers(network);
+    unreachable = new UnreachableMembers(network, self);
     ring.listen(unreachable);
     router = new Router(network, codec, ring, RouterConfig.DEFAULT, config.defence());
     world = router.enableRelay(new Relayed());

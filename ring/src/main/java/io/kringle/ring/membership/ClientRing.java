@@ -1,5 +1,6 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.Event;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Periodic;
@@ -45,6 +46,9 @@ public final class ClientRing implements Membership {
 
   /** A client that knows its ring starts without a member after this time. */
   private static final Duration RESUME_WAIT = Duration.ofMillis(500);
+
+  /** A client whose ring is optional starts without it after this time. */
+  private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(3);
 
   /** The time allowed for sending the last messages of the other layers. */
   private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
@@ -96,9 +100,20 @@ public final class ClientRing implements Membership {
     }
     start(seeds, done);
     entering =
-        world.after(
-            config.joinTimeout(),
-            () -> stop(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + search.reasons()));
+        config.optional()
+            ? world.after(OPTIONAL_WAIT, this::startWithoutRing)
+            : world.after(
+                config.joinTimeout(),
+                () -> stop(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + search.reasons()));
+  }
+
+  /** Serves calls as during an outage. The join stays pending until a member responds. */
+  private void startWithoutRing() {
+    world.report(
+        Event.of("join-pending")
+            .with("elapsed", OPTIONAL_WAIT.toSeconds() + "s")
+            .with("missing", search.reasons()));
+    activate();
   }
 
   @Override
@@ -118,9 +133,11 @@ public final class ClientRing implements Membership {
 
   private void activate() {
     entering.cancel();
-    isActive = true;
-    each(RingListener::joined);
-    finish(Result.ok(ringId.orElseThrow()));
+    if (!isActive) {
+      isActive = true;
+      each(RingListener::joined);
+    }
+    ringId.ifPresent(known -> finish(Result.ok(known)));
   }
 
   @Override
@@ -277,9 +294,7 @@ public final class ClientRing implements Membership {
     digest = reply.digest();
     reported.stream().filter(each -> each.endpoint().isDialable()).forEach(remembered::reached);
     updateLeaves();
-    if (!isActive) {
-      activate();
-    }
+    activate();
   }
 
   /** Probes the best of the candidates if it is closer than {@code than}; returns whether it is. */

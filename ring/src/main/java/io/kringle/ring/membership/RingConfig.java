@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param joinTimeout how long a node tries to join
  * @param resumeAlone how long a restarted node searches for its ring before it serves alone
  * @param partitionHealing the interval of the search for partitions after many leaves were lost
+ * @param optional whether a client starts although it reaches no member
  * @param zone the zone that this node declares; empty for its host
  */
 public record RingConfig(
@@ -25,6 +26,7 @@ public record RingConfig(
     Duration joinTimeout,
     Duration resumeAlone,
     Duration partitionHealing,
+    boolean optional,
     String zone) {
   /** The number of probes after which a silent peer counts as dead. */
   static final int PROBE_TRIES = 6;
@@ -60,17 +62,17 @@ public record RingConfig(
 
   public RingConfig withJoinTimeout(Duration timeout) {
     return new RingConfig(
-        leafSetSize, heartbeat, probeTimeout, timeout, resumeAlone, partitionHealing, zone);
+        leafSetSize, heartbeat, probeTimeout, timeout, resumeAlone, partitionHealing, optional, zone);
   }
 
   public RingConfig withResumeAlone(Duration time) {
     return new RingConfig(
-        leafSetSize, heartbeat, probeTimeout, joinTimeout, time, partitionHealing, zone);
+        leafSetSize, heartbeat, probeTimeout, joinTimeout, time, partitionHealing, optional, zone);
   }
 
   public RingConfig withZone(String name) {
     return new RingConfig(
-        leafSetSize, heartbeat, probeTimeout, joinTimeout, resumeAlone, partitionHealing, name);
+        leafSetSize, heartbeat, probeTimeout, joinTimeout, resumeAlone, partitionHealing, optional, name);
   }
 
   /** Returns how long a successor may be silent before it is probed. */

@@ -1,5 +1,7 @@
 package io.kringle.grpc.runtime;
 
+import java.util.Objects;
+import io.kringle.common.io.ConnectionFailures;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import io.grpc.CallOptions;
@@ -109,7 +111,7 @@ final class GrpcWorld implements MeshWorld {
                 "cannot connect to the peer {}: {}: {}",
                 peer.name(),
                 status.getCode(),
-                String.valueOf(cause == null ? status.getDescription() : cause.getMessage())
+                (cause == null ? Objects.requireNonNullElse(status.getDescription(), "see its log") : ConnectionFailures.explain(cause))
                     .replaceAll("\\p{Cntrl}", " "));
           }
           // A peer that will not dial this node's address may still take its floods.

@@ -1,5 +1,6 @@
 package io.kringle.node.entry;
 
+import io.kringle.ring.RingListener;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.config.NodeConfig;
@@ -81,6 +82,24 @@ public final class RingEntry {
           .accept(
               stack, config.mayStartRing() ? result -> orFound(stack, result, remember) : remember);
     }
+  }
+
+  /**
+   * Runs a task if a client starts although it has found no ring ({@code kringle.ring.optional}).
+   * Its {@linkplain #enter entry} ends only once it finds one.
+   */
+  public static void onStartWithoutRing(ProtocolStack stack, Runnable task) {
+    stack
+        .ring()
+        .listen(
+            new RingListener() {
+              @Override
+              public void joined() {
+                if (stack.ringId().isEmpty()) {
+                  task.run();
+                }
+              }
+            });
   }
 
   private void join(ProtocolStack stack, Consumer<Result<Id>> done) {

@@ -20,16 +20,21 @@ public final class UnreachableMembers implements RingListener {
   private static final int MAX_NAMED = 3;
   private static final int MAX_REASON_LENGTH = 240;
   private static final long LIFETIME_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final String REPLACED =
+      "this node has the address of an earlier member, %s, but not its data, as after a replaced"
+          + " disk: the other replicas restore the data if they are a majority; see 'kringle status'";
   private static final List<Failure.Kind> EXPLAINED =
       List.of(Failure.Kind.UNAVAILABLE, Failure.Kind.OUTCOME_UNKNOWN, Failure.Kind.TIMEOUT);
 
   private final World world;
+  private final Peer self;
   private final BoundedMap<Id, Attempt> attempts = new BoundedMap<>(MAX_NAMED);
 
   private record Attempt(Peer member, String reason, long at) {}
 
-  public UnreachableMembers(World world) {
+  public UnreachableMembers(World world, Peer self) {
     this.world = world;
+    this.self = self;
   }
 
   /** Notes a lost connection or a failed dial. */
@@ -59,9 +64,14 @@ public final class UnreachableMembers implements RingListener {
   /** Appends the addresses and reasons to a failure of a kind that a missing member can cause. */
   public Failure explain(Failure failure) {
     Map<String, String> byReason = new LinkedHashMap<>();
+    String replaced = "";
     for (Attempt each : attempts.values()) {
-      if (world.now() - each.at() < LIFETIME_NANOS
-          && !failure.message().contains(each.member() + ": ")) {
+      if (world.now() - each.at() >= LIFETIME_NANOS) {
+        continue;
+      }
+      if (each.member().endpoint().equals(self.endpoint())) {
+        replaced = "; " + REPLACED.formatted(each.member().id().brief());
+      } else if (!failure.message().contains(each.member() + ": ")) {
         byReason.merge(
             each.reason(), each.member().endpoint().toString(), (one, next) -> one + " or " + next);
       }
@@ -70,8 +80,9 @@ public final class UnreachableMembers implements RingListener {
         byReason.entrySet().stream()
             .map(each -> each.getValue() + " (" + each.getKey() + ")")
             .collect(Collectors.joining(", "));
-    return members.isEmpty() || !EXPLAINED.contains(failure.kind())
+    String causes = replaced + (members.isEmpty() ? "" : "; this node cannot reach " + members);
+    return causes.isEmpty() || !EXPLAINED.contains(failure.kind())
         ? failure
-        : Failure.of(failure.kind(), failure.message() + "; this node cannot reach " + members);
+        : Failure.of(failure.kind(), failure.message() + causes);
   }
 }

@@ -322,8 +322,13 @@ final class ProcessNode implements NodeInstance {
                 answer.completeExceptionally(ApiFailures.cannotStart(end.reason()));
               }
             });
-    call(target -> entry.enter(target, assignment::before, result -> entered(answer, result)));
-    return answer.thenApplyAsync(this::remember, disk);
+    CompletableFuture<Id> started = answer.thenApplyAsync(this::remember, disk).copy();
+    call(
+        target -> {
+          RingEntry.onStartWithoutRing(target, () -> started.complete(Id.ZERO));
+          entry.enter(target, assignment::before, result -> entered(answer, result));
+        });
+    return started;
   }
 
   /**

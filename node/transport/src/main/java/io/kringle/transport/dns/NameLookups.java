@@ -1,5 +1,6 @@
 package io.kringle.transport.dns;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import java.net.InetAddress;
@@ -88,7 +89,7 @@ public final class NameLookups {
           service.lookUp(host).stream().filter(each -> !each.isAnyLocalAddress()).toList();
       result = found.isEmpty() ? result : Result.ok(found);
     } catch (UnknownHostException unknown) {
-      result = failed("the name " + host + " has no address (" + unknown.getMessage() + ")");
+      result = failed("the name " + host + " has no address (" + ConnectionFailures.UNKNOWN_HOST + ")");
     } finally {
       inFlight.remove(host);
       answer.complete(result);

@@ -132,9 +132,10 @@ final class Issuers {
   private static String describe(CertPathValidatorException refused, X509Certificate node) {
     CertPathValidatorException.Reason reason = refused.getReason();
     if (reason == BasicReason.EXPIRED) {
-      return "expired at " + node.getNotAfter().toInstant();
+      return "expired at %s: renew it ('kringle ring-key renew'), or correct the clocks"
+          .formatted(node.getNotAfter().toInstant());
     } else if (reason == BasicReason.NOT_YET_VALID) {
-      return "is not valid before " + node.getNotBefore().toInstant();
+      return "is not valid before " + node.getNotBefore().toInstant() + ": correct the clocks";
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR
         && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
       return "is self-signed: admit a member with 'kringle ring-key admit', or give a client an"

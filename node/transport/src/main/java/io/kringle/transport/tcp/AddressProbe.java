@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.tcp.handshake.Greeting;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -105,7 +106,7 @@ final class AddressProbe extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    failed(false, "connection failed: " + cause.getMessage());
+    failed(false, ConnectionFailures.explain(cause));
   }
 
   /** Ends the check; only the first outcome counts. */

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.codec.GoAway;
 import io.kringle.codec.LivenessReply;
 import io.kringle.common.access.Grant;
@@ -64,7 +65,7 @@ final class Connection extends ByteToMessageDecoder {
   private @Nullable Peer peer;
   private @Nullable DialOrder order;
   private boolean reported;
-  private ConnectionEnd end = new ConnectionEnd.Broken("connection closed by the other side");
+  private ConnectionEnd end = new ConnectionEnd.Broken(ConnectionFailures.CLOSED);
   private boolean closedGracefully;
   private long retiredAt;
 
@@ -429,7 +430,7 @@ final class Connection extends ByteToMessageDecoder {
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     super.channelInactive(ctx);
     if (isGreeting()) {
-      end = new ConnectionEnd.Broken("connection closed during the handshake");
+      end = new ConnectionEnd.Broken(ConnectionFailures.CLOSED);
     }
     phase = Phase.FAILED;
     listener.closed(this);
@@ -438,7 +439,7 @@ final class Connection extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     log.debug("connection with {} failed", remoteAddress(), cause);
-    fail("connection failed: " + cause.getMessage());
+    fail(ConnectionFailures.explain(cause));
   }
 
   /** Checks the timeouts; called several times within the shortest one. */

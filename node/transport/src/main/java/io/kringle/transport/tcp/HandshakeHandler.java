@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.codec.DuplicateRefused;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -103,7 +104,7 @@ final class HandshakeHandler {
   /** Continues after the TLS handshake, in which the peer has presented its certificate. */
   void secured(SslHandshakeCompletionEvent event) {
     if (!event.isSuccess()) {
-      fail(new ConnectionEnd.Broken("cannot encrypt the connection: " + reason(event.cause())));
+      fail(new ConnectionEnd.Broken(ConnectionFailures.explain(event.cause())));
       channel().close();
       return;
     }
@@ -316,9 +317,8 @@ final class HandshakeHandler {
     refuse(new Refusal(false, text));
   }
 
-  private static String reason(Throwable refused) {
-    String message = refused.getMessage();
-    return message == null ? refused.getClass().getSimpleName() : Handshake.printable(message);
+  private static String reason(HandshakeException refused) {
+    return Handshake.printable(refused.refusal().reason());
   }
 
   private void refuse(Refusal refusal) {

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.dns.NameLookups;
@@ -177,10 +178,7 @@ final class Sockets {
     static ConnectFailure by(Throwable cause) {
       boolean isRefused =
           cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-      // The epoll transport puts its system call and error number before the cause.
-      String reason =
-          String.valueOf(cause.getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
-      return new ConnectFailure(isRefused, "cannot connect: " + reason);
+      return new ConnectFailure(isRefused, ConnectionFailures.explain(cause));
     }
 
     Unreachable asVerdict() {
@@ -239,7 +237,7 @@ final class Sockets {
 
   private void connect(InetSocketAddress address, Dial dial, int retries) {
     if (address.isUnresolved()) {
-      dial.failed.accept(new ConnectFailure(false, "unknown host: " + address.getHostString()));
+      dial.failed.accept(new ConnectFailure(false, ConnectionFailures.UNKNOWN_HOST));
     } else if (dial.from == From.ANY || retries > PORT_RETRIES) {
       bootstrap(dial.init).connect(address).addListener((ChannelFuture done) -> dial.report(done));
     } else {

@@ -78,7 +78,7 @@ class DialBackTest {
     assertThat(verdict.certain()).isTrue();
     assertThat(verdict.endpoint()).isEqualTo(member.endpoint());
     assertThat(verdict.reason())
-        .contains("cannot reach your advertised address " + TestNode.NOWHERE, "Connection refused");
+        .contains("cannot reach your advertised address " + TestNode.NOWHERE, "connection refused");
   }
 
   @Test

@@ -265,7 +265,7 @@ class SideConnectionsTest {
     b.node.close();
     eventually(() -> !before.isOpen());
     assertRefused(b, a, "shutting down");
-    assertRefused(a, b, "cannot connect");
+    assertRefused(a, b, "connection refused");
     b.attach(TestNode.start(loops.next(), "b"));
 
     assertThat(a.dial(b).isActive()).isTrue();

@@ -136,7 +136,7 @@ class StartUpTest {
           FAILED,
           nowhere,
           running.listen(),
-          "Connection refused");
+          "connection refused");
     }
     assertThat(processes.log("running")).contains("cannot reach", nowhere);
   }

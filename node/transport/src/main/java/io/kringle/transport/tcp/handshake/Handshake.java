@@ -2,6 +2,7 @@ package io.kringle.transport.tcp.handshake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.OtherRing;
@@ -116,7 +117,7 @@ public final class Handshake {
   /** Reads a greeting; empty until all of it has arrived. */
   public static Optional<Greeting> read(ByteBuf in) throws HandshakeException {
     if (in.readableBytes() >= Integer.BYTES && in.getInt(in.readerIndex()) != MAGIC) {
-      throw new HandshakeException("not a Kringle node");
+      throw new HandshakeException("not a Kringle node; " + ConnectionFailures.OTHER_PROTOCOL);
     }
     if (in.readableBytes() < HEADER) {
       return Optional.empty();

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp.tunnel;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -28,7 +29,7 @@ final class RouteRace {
   /** The time before the next attempt joins those that have got no response. */
   static final Duration HEAD_START = Duration.ofMillis(200);
 
-  private static final String SILENT = "cannot connect: no response";
+  private static final String SILENT = ConnectionFailures.TIMED_OUT;
 
   private final EventLoop loop;
   private final Dialer dialer;

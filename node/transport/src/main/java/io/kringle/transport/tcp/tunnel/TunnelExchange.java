@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp.tunnel;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.tcp.handshake.Greeting;
@@ -98,7 +99,7 @@ final class TunnelExchange extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    fail("connection failed: " + cause.getMessage());
+    fail(ConnectionFailures.explain(cause));
   }
 
   void fail(String reason) {
