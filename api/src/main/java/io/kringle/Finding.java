@@ -30,6 +30,8 @@ public enum Finding {
   BLOB_UNREACHABLE,
   /** A certificate expires soon, or has expired. */
   CERTIFICATE_EXPIRY,
+  /** A node keeps its certificate, because the changed files cannot work. */
+  CERTIFICATE_REFUSED,
   /** A client reaches no member. */
   CLIENT_DISCONNECTED,
   /** A collection works again after a failure. */

@@ -1,5 +1,7 @@
 package io.kringle.spi;
 
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -34,6 +36,17 @@ public interface Frontend {
   interface Server {
     /** Returns the address on which the server listens, as {@code host:port}. */
     String endpoint();
+
+    /**
+     * Adopts changed certificate files, if they can work. The node calls this every few seconds, on
+     * a thread that may block.
+     *
+     * @param ringAuthorities the authorities that the node trusts for its peers
+     * @return why the server keeps its current certificate, for the node's health
+     */
+    default Optional<String> reloadCertificate(List<X509Certificate> ringAuthorities) {
+      return Optional.empty();
+    }
 
     /**
      * Ends all event streams, waits up to two seconds for requests in progress, and closes the

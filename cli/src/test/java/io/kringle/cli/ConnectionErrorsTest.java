@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.kringle.testkit.Checkout;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.common.io.ConnectionFailures;
-import io.kringle.testkit.Await;
-import io.kringle.testkit.FreeAddresses;
 import io.kringle.node.files.NodeKeyFile;
+import io.kringle.testkit.Await;
+import io.kringle.testkit.Checkout;
+import io.kringle.testkit.FreeAddresses;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,10 +67,22 @@ public final class ClientOptions {
   /** Creates a client for the selected nodes. No connection is opened yet. */
   public NodeClient client() {
     Optional<String> nodes = Optional.of(String.join(",", urls)).filter(any -> !urls.isEmpty());
-    NodeTarget target =
+    return client(
         NodeTarget.of(
             new NodeTarget.Options(nodes, issuers, TokenResolver.find(token, tokenFile), profile),
-            System.getenv());
+            System.getenv()));
+  }
+
+  /** Creates a client for the nodes of a profile, whatever the environment says. */
+  public static NodeClient clientOf(Path profile) {
+    return client(
+        NodeTarget.of(
+            new NodeTarget.Options(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(profile)),
+            Map.of()));
+  }
+
+  private static NodeClient client(NodeTarget target) {
     boolean usesTls = target.nodes().stream().anyMatch(node -> node.getScheme().equals("https"));
     Optional<SSLContext> tls =
         usesTls ? Optional.of(TrustedIssuers.context(target.ca())) : Optional.empty();

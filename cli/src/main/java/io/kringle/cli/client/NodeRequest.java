@@ -1,9 +1,9 @@
 package io.kringle.cli.client;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.route.PercentEncoding;
@@ -20,7 +20,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 
 /**
  * Builds and sends one HTTP request to a node. The blocking methods throw a {@link CommandFailure}

@@ -1,8 +1,8 @@
 package io.kringle.cli.client;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.ProblemJson;
 import java.io.IOException;
@@ -85,7 +85,11 @@ public final class NodeResponse {
   /** Returns the explanation in a problem document (RFC 9457), or else the status. */
   public String problem() {
     String fallback =
-        "HTTP " + status() + " from " + head.uri() + (isProxyError() ? ": " + ConnectionFailures.NO_NODE : "");
+        "HTTP "
+            + status()
+            + " from "
+            + head.uri()
+            + (isProxyError() ? ": " + ConnectionFailures.NO_NODE : "");
     try {
       ProblemJson problem = HttpJson.read(body, ProblemJson.class);
       // A proxy may send other JSON, which leaves the fields null.

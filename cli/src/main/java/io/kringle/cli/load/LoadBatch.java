@@ -1,6 +1,5 @@
 package io.kringle.cli.load;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
@@ -8,6 +7,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.store.http.StoreJson;
 import io.kringle.store.http.StorePaths;
@@ -121,7 +121,11 @@ public final class LoadBatch {
 
   private Retry unreachable(List<Row> rows, Throwable failure) {
     return new Retry(
-        rows, "the node at " + node.base() + " cannot be reached: " + ConnectionFailures.explain(failure));
+        rows,
+        "the node at "
+            + node.base()
+            + " cannot be reached: "
+            + ConnectionFailures.explain(failure));
   }
 
   private Retry report(List<Row> rows, NodeResponse response) {

@@ -96,7 +96,9 @@ final class AdmissionOptions {
             given(hosts, previous.map(RingKeyFile.Issued::hosts)));
     Instant now = Instant.now();
     Admitted admitted = key.admit(admission, now);
+    List<String> hostsBefore = file.hosts();
     file.record(RingKeyFile.Issued.of(admitted, admission));
+    file.updateAuthority(key, hostsBefore);
     return admitted;
   }
 

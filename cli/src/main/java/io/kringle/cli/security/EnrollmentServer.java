@@ -2,8 +2,8 @@ package io.kringle.cli.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.LogThrottle;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.Invitation;
@@ -170,7 +170,9 @@ public final class EnrollmentServer implements AutoCloseable {
       client.getOutputStream().write(response.getBytes(US_ASCII));
       client.shutdownOutput();
     } catch (IOException broken) {
-      logFailure(socket, socket.isClosed() ? "the client sent no request" : ConnectionFailures.explain(broken));
+      logFailure(
+          socket,
+          socket.isClosed() ? "the client sent no request" : ConnectionFailures.explain(broken));
     } finally {
       pending.close(socket);
     }

@@ -162,7 +162,7 @@ public final class InitCommand implements Runnable {
           %-14s permits everything; signs in to the console
           %-14s names the nodes, the authority and that token, for --profile
           %-14s the credential of Java clients
-        The certificates of the nodes expire on %s. Renew them with 'kringle ring-key admit'.
+        The certificates of the nodes expire on %s. Renew them with 'kringle ring-key renew'.
         """;
     System.out.println(
         text.formatted(

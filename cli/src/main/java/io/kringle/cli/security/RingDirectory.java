@@ -108,7 +108,6 @@ final class RingDirectory {
     RingKey key = RingKey.create("kringle", now);
     RingKeyFile keyFile = new RingKeyFile(directory.resolve(RING_KEY));
     keyFile.create(key);
-    SecretFile.create(directory.resolve(RING_CERTIFICATE), key.certificatePem());
 
     Tokens.Created admin = InitialTokens.generate("admin", EnumSet.of(Role.ADMIN), now);
     SecretFile.create(directory.resolve(ADMIN_TOKEN), admin.text() + "\n");
@@ -122,7 +121,6 @@ final class RingDirectory {
     Path ofClient = directory.resolve(CLIENT);
     SecretFile.createDirectory(ofClient);
     SecretFile.create(ofClient.resolve("client.token"), client.text() + "\n");
-    SecretFile.create(ofClient.resolve(RING_CERTIFICATE), key.certificatePem());
     SecretFile.create(ofClient.resolve(SETTINGS), CLIENT_SETTINGS.formatted(seeds()));
 
     InitialTokens tokens = new InitialTokens(List.of(admin.issued(), client.issued()));
@@ -132,6 +130,9 @@ final class RingDirectory {
       SecretFile.create(data.resolve(InitialTokens.FILE), tokens.text());
       SecretFile.create(data.resolve(SETTINGS), settings(node));
     }
+    String authority = keyFile.authority(key);
+    SecretFile.create(directory.resolve(RING_CERTIFICATE), authority);
+    SecretFile.create(ofClient.resolve(RING_CERTIFICATE), authority);
   }
 
   private void admit(Founder node, Path data, RingKeyFile keyFile, RingKey key) {

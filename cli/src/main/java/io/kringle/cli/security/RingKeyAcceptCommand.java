@@ -1,14 +1,10 @@
 package io.kringle.cli.security;
 
-import javax.net.ssl.SSLException;
-import java.net.UnknownHostException;
-import java.net.SocketTimeoutException;
-import java.net.SocketException;
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.KringleException;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.io.TextInput;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.transport.identity.Credentials;
@@ -16,8 +12,12 @@ import io.kringle.transport.identity.Invitation;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,7 +70,10 @@ final class RingKeyAcceptCommand implements Runnable {
       throw CommandFailure.failed(
           "cannot connect to %s: the invitation is used up or has expired"
               .formatted(invitation.at()));
-    } catch (SocketException | SocketTimeoutException | UnknownHostException | SSLException broken) {
+    } catch (SocketException
+        | SocketTimeoutException
+        | UnknownHostException
+        | SSLException broken) {
       throw CommandFailure.failed(
           "no certificate from " + invitation.at() + ": " + ConnectionFailures.explain(broken));
     } catch (KringleException | IOException failed) {

@@ -27,6 +27,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       RingKeyCommand.Create.class,
       RingKeyCommand.Admit.class,
+      RingKeyRenewCommand.class,
+      RingKeyRotateCommand.class,
       RingKeyInviteCommand.class,
       RingKeyAcceptCommand.class
     })
@@ -81,11 +83,12 @@ public final class RingKeyCommand {
   @Command(
       description = {
         "Print the public certificate of the ring key (the key that signs node certificates).",
-        "A node trusts the ring key that signed its own certificate, and every ring key listed in"
+        "Browsers let it vouch only for the hosts of the nodes that are admitted so far. A node"
+            + " trusts the ring key that signed its own certificate, and every ring key listed in"
             + " trusted.crt in its data directory."
       })
   void certificate(@Mixin RingKeyFile file) {
-    System.out.print(file.read().certificatePem());
+    System.out.print(file.authority(file.read()));
   }
 
   @Command(

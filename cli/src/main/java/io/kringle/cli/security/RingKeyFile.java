@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.files.SecretFile;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.RingKey;
@@ -10,6 +11,7 @@ import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,6 +176,32 @@ final class RingKeyFile {
         .toList();
   }
 
+  /** Returns the hosts in the certificates of the members. */
+  List<String> hosts() {
+    return members().stream().flatMap(member -> member.hosts().stream()).distinct().toList();
+  }
+
+  /** Returns the certificate that clients should trust, which vouches only for those hosts. */
+  String authority(RingKey key) {
+    return key.authorityPem(hosts());
+  }
+
+  /** Extends the {@code ring.crt} next to the key, if it is that of the key, to new hosts. */
+  void updateAuthority(RingKey key, List<String> hostsBefore) {
+    Path published = file.resolveSibling(RingDirectory.RING_CERTIFICATE);
+    try {
+      if (!hostsBefore.containsAll(hosts())
+          && Files.exists(published)
+          && key.isAuthority(Files.readString(published))) {
+        AtomicFile.write(published, authority(key).getBytes(StandardCharsets.US_ASCII));
+        System.err.println(
+            published + " now covers the new hosts: import it again where browsers or curl use it");
+      }
+    } catch (IOException unusable) {
+      throw failure("cannot update ", published, unusable);
+    }
+  }
+
   /** Runs an action while no other thread or process issues a certificate with this key. */
   <T> T locked(Supplier<T> action) {
     Path lock = file.resolveSibling(file.getFileName() + ".lock");
@@ -216,7 +244,7 @@ final class RingKeyFile {
     }
   }
 
-  private static CommandFailure failure(String action, Path path, Exception reason) {
+  static CommandFailure failure(String action, Path path, Exception reason) {
     String detail =
         reason instanceof FileAlreadyExistsException
             ? "the file already exists, and nodes may depend on it"

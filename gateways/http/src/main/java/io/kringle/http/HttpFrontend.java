@@ -18,6 +18,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,8 @@ public final class HttpFrontend implements Frontend {
   private static CompletionStage<Server> listen(FrontendContext context, HttpSettings settings) {
     GatewaySettings gateway = settings.gateway();
     InetSocketAddress at = new InetSocketAddress(settings.host(), settings.port());
+    List<String> names = new ArrayList<>(gateway.allowedHosts());
+    names.addAll(settings.names());
     Optional<Tls> tls =
         gateway
             .tls()
@@ -68,9 +71,8 @@ public final class HttpFrontend implements Frontend {
             .map(
                 chain ->
                     new Tls(
-                        new PemFiles(Path.of(chain), Path.of(gateway.tls().key().orElseThrow()))));
-    List<String> names = new ArrayList<>(gateway.allowedHosts());
-    names.addAll(settings.names());
+                        new PemFiles(Path.of(chain), Path.of(gateway.tls().key().orElseThrow())),
+                        names));
     BrowserRules browsers =
         new BrowserRules(
             new HostNames(at, names, () -> tls.map(Tls::hosts).orElse(List.of())),
@@ -90,7 +92,7 @@ public final class HttpFrontend implements Frontend {
             slots);
     return HttpServer.start(
             at, limits.ofConnections(), tls, new HttpGateway(shared, browsers, access))
-        .thenApply(server -> new Running(server, slots).withMeters(context.node().meters()));
+        .thenApply(server -> new Running(server, slots, tls).withMeters(context.node().meters()));
   }
 
   private static Optional<Authenticator> authenticator(
@@ -117,7 +119,8 @@ public final class HttpFrontend implements Frontend {
     return Optional.of(Authenticator.of(context));
   }
 
-  private record Running(HttpServer server, StreamSlots slots) implements Server {
+  private record Running(HttpServer server, StreamSlots slots, Optional<Tls> tls)
+      implements Server {
     Server withMeters(MeterRegistry meters) {
       meters.gauge("kringle.http.connections", server, HttpServer::openConnections);
       FunctionCounter.builder(
@@ -134,6 +137,11 @@ public final class HttpFrontend implements Frontend {
     public String endpoint() {
       String host = server.address().getAddress().getHostAddress();
       return (host.contains(":") ? "[" + host + "]" : host) + ":" + server.address().getPort();
+    }
+
+    @Override
+    public Optional<String> reloadCertificate(List<X509Certificate> ringAuthorities) {
+      return tls.flatMap(present -> present.reload(ringAuthorities));
     }
 
     @Override

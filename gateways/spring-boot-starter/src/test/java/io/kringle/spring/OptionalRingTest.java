@@ -30,8 +30,17 @@ final class OptionalRingTest {
 
       try (Kringle member = Kringle.builder().listen(seed).startAndWait()) {
         AtomicInteger runs = new AtomicInteger();
-        await().until(() -> catalog.plain("key", runs::incrementAndGet) < runs.incrementAndGet() - 1);
-        await().until(() -> member.members().clients().await().toString().contains(context.getBean(Kringle.class).id()));
+        await()
+            .until(() -> catalog.plain("key", runs::incrementAndGet) < runs.incrementAndGet() - 1);
+        await()
+            .until(
+                () ->
+                    member
+                        .members()
+                        .clients()
+                        .await()
+                        .toString()
+                        .contains(context.getBean(Kringle.class).id()));
       }
     }
   }
@@ -50,7 +59,7 @@ final class OptionalRingTest {
       try (Kringle member = Kringle.builder().listen(seed).startAndWait()) {
         member.store().put("key", "value").await();
         await().until(() -> client.health().await().isReady());
-        assertThat(client.store().get("key").await()).isPresent();
+        assertThat(client.store().get("key").await().version()).isPositive();
       }
     }
   }

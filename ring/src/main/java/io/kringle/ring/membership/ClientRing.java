@@ -1,6 +1,5 @@
 package io.kringle.ring.membership;
 
-import io.kringle.ring.Event;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Periodic;
@@ -46,9 +45,6 @@ public final class ClientRing implements Membership {
 
   /** A client that knows its ring starts without a member after this time. */
   private static final Duration RESUME_WAIT = Duration.ofMillis(500);
-
-  /** A client whose ring is optional starts without it after this time. */
-  private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(3);
 
   /** The time allowed for sending the last messages of the other layers. */
   private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
@@ -99,21 +95,7 @@ public final class ClientRing implements Membership {
       return;
     }
     start(seeds, done);
-    entering =
-        config.optional()
-            ? world.after(OPTIONAL_WAIT, this::startWithoutRing)
-            : world.after(
-                config.joinTimeout(),
-                () -> stop(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + search.reasons()));
-  }
-
-  /** Serves calls as during an outage. The join stays pending until a member responds. */
-  private void startWithoutRing() {
-    world.report(
-        Event.of("join-pending")
-            .with("elapsed", OPTIONAL_WAIT.toSeconds() + "s")
-            .with("missing", search.reasons()));
-    activate();
+    entering = search.limit(config, this::activate, why -> stop(Failure.Kind.UNAVAILABLE, why));
   }
 
   @Override
@@ -131,6 +113,7 @@ public final class ClientRing implements Membership {
     search.start();
   }
 
+  /** Serves calls. Without a ring id, the join stays pending until a member responds. */
   private void activate() {
     entering.cancel();
     if (!isActive) {

@@ -1,6 +1,8 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Event;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage.LeavesRequest;
@@ -9,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +25,9 @@ final class ClientSearch {
   /** Shuffled, so that many clients spread over the seeds. */
   private static final JoinSearch.Strategy STRATEGY =
       new JoinSearch.Strategy(true, 2, Duration.ofMillis(300));
+
+  /** A client whose ring is optional starts without it after this time. */
+  private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(3);
 
   private final World world;
   private final RememberedPeers remembered;
@@ -70,6 +76,22 @@ final class ClientSearch {
       running.get().start();
       askSeed();
     }
+  }
+
+  /** Limits the time for which the start of a new client waits for this search. */
+  Timer limit(RingConfig config, Runnable startWithoutRing, Consumer<String> giveUp) {
+    if (!config.optional()) {
+      return world.after(
+          config.joinTimeout(), () -> giveUp.accept("cannot join a ring: " + reasons()));
+    }
+    return world.after(
+        OPTIONAL_WAIT,
+        () -> {
+          String elapsed = OPTIONAL_WAIT.toSeconds() + "s";
+          world.report(
+              Event.of("join-pending").with("elapsed", elapsed).with("missing", reasons()));
+          startWithoutRing.run();
+        });
   }
 
   /** Starts the search, or asks a seed out of turn. Only a timer may call this. */

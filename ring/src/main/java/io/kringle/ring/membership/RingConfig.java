@@ -62,7 +62,14 @@ public record RingConfig(
 
   public RingConfig withJoinTimeout(Duration timeout) {
     return new RingConfig(
-        leafSetSize, heartbeat, probeTimeout, timeout, resumeAlone, partitionHealing, optional, zone);
+        leafSetSize,
+        heartbeat,
+        probeTimeout,
+        timeout,
+        resumeAlone,
+        partitionHealing,
+        optional,
+        zone);
   }
 
   public RingConfig withResumeAlone(Duration time) {
@@ -72,7 +79,14 @@ public record RingConfig(
 
   public RingConfig withZone(String name) {
     return new RingConfig(
-        leafSetSize, heartbeat, probeTimeout, joinTimeout, resumeAlone, partitionHealing, optional, name);
+        leafSetSize,
+        heartbeat,
+        probeTimeout,
+        joinTimeout,
+        resumeAlone,
+        partitionHealing,
+        optional,
+        name);
   }
 
   /** Returns how long a successor may be silent before it is probed. */

@@ -1,7 +1,5 @@
 package io.kringle.grpc.runtime;
 
-import java.util.Objects;
-import io.kringle.common.io.ConnectionFailures;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import io.grpc.CallOptions;
@@ -14,6 +12,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kringle.Kringle;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.FloodMesh;
 import io.kringle.grpc.GrpcSettings;
@@ -28,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -111,7 +111,9 @@ final class GrpcWorld implements MeshWorld {
                 "cannot connect to the peer {}: {}: {}",
                 peer.name(),
                 status.getCode(),
-                (cause == null ? Objects.requireNonNullElse(status.getDescription(), "see its log") : ConnectionFailures.explain(cause))
+                (cause == null
+                        ? Objects.requireNonNullElse(status.getDescription(), "see its log")
+                        : ConnectionFailures.explain(cause))
                     .replaceAll("\\p{Cntrl}", " "));
           }
           // A peer that will not dial this node's address may still take its floods.

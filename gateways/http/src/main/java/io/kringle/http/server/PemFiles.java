@@ -15,8 +15,10 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
@@ -48,8 +50,8 @@ public record PemFiles(Path chain, Path key) {
     return List.of(Files.getLastModifiedTime(chain), Files.getLastModifiedTime(key));
   }
 
-  /** A TLS context, and the DNS names and IP addresses in its certificate. */
-  record Loaded(SslContext context, List<String> hosts) {}
+  /** A TLS context, its certificates, and the DNS names and IP addresses in the first. */
+  record Loaded(SslContext context, List<X509Certificate> chain, List<String> hosts) {}
 
   Loaded load() throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates;
@@ -58,19 +60,26 @@ public record PemFiles(Path chain, Path key) {
           CertificateFactory.getInstance("X.509").generateCertificates(file).stream()
               .map(X509Certificate.class::cast)
               .toList();
+    } catch (CertificateException malformed) {
+      throw new GeneralSecurityException("the certificate is incomplete or malformed", malformed);
     }
     if (certificates.isEmpty()) {
       throw new GeneralSecurityException("no certificate in " + chain);
     }
     PublicKey publicKey = certificates.get(0).getPublicKey();
-    PrivateKey privateKey = parseKey(TextInput.read(key), publicKey);
+    PrivateKey privateKey;
+    try {
+      privateKey = parseKey(TextInput.read(key), publicKey);
+    } catch (InvalidKeySpecException | IllegalArgumentException other) {
+      throw new GeneralSecurityException("the key does not match the certificate", other);
+    }
     requirePair(privateKey, publicKey);
     SslContext context =
         SslContextBuilder.forServer(privateKey, certificates)
             .sslProvider(SslProvider.JDK)
             .protocols("TLSv1.3", "TLSv1.2")
             .build();
-    return new Loaded(context, hosts(certificates.get(0)));
+    return new Loaded(context, certificates, hosts(certificates.get(0)));
   }
 
   private static List<String> hosts(X509Certificate certificate) throws GeneralSecurityException {

@@ -3,36 +3,39 @@ package io.kringle.http.server;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.OptionalSslHandler;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides TLS 1.3 and 1.2 for a server. New connections pick up changed certificate files, which
- * are checked at most once a second. While the files do not match, as in the middle of a renewal,
- * the previous certificate stays in use. Thread-safe.
+ * Provides TLS 1.3 and 1.2 for a server. New connections use the certificate of the last
+ * {@linkplain #reload reload} that has passed the checks of {@link Renewals}. Thread-safe.
  */
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
-  private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final PemFiles files;
-
+  private final List<String> names;
   private volatile PemFiles.Loaded loaded;
 
-  /** Guarded by this, like the field below. */
+  /** Guarded by this. Empty after a refusal, so that the files are read again. */
   private List<FileTime> modified;
 
-  private long lastCheck = System.nanoTime();
-
-  /** Loads the files; throws {@link IllegalArgumentException} if they are unusable. */
-  public Tls(PemFiles files) {
+  /**
+   * Loads the files; throws {@link IllegalArgumentException} if they are unusable.
+   *
+   * @param names the hosts that a renewed certificate must not drop
+   */
+  public Tls(PemFiles files, List<String> names) {
     this.files = files;
+    this.names = List.copyOf(names);
     try {
       modified = files.modified();
       loaded = files.load();
@@ -42,26 +45,32 @@ public final class Tls {
   }
 
   private static String explain(PemFiles files, Exception e) {
+    String reason = e.getMessage();
+    if (e instanceof FileSystemException unreadable) {
+      reason = unreadable.getFile() + " is missing or unreadable";
+    } else if (e instanceof SSLException) {
+      reason = "each certificate in the file must be followed by that of its issuer";
+    }
     return "cannot load the certificate %s with the key %s: %s"
-        .formatted(
-            files.chain(), files.key(), e instanceof IOException ? e.toString() : e.getMessage());
+        .formatted(files.chain(), files.key(), reason);
   }
 
-  private synchronized SslContext current() {
-    if (System.nanoTime() - lastCheck > CHECK_INTERVAL_NANOS) {
-      lastCheck = System.nanoTime();
-      try {
-        List<FileTime> now = files.modified();
-        if (!now.equals(modified)) {
-          loaded = files.load();
-          modified = now;
-          LOG.info("HTTP reloaded its certificate from {}", files.chain());
-        }
-      } catch (IOException | GeneralSecurityException e) {
-        LOG.warn("HTTP keeps its current certificate: {}", explain(files, e));
+  /** Adopts changed files, or returns why they cannot work. Blocks. */
+  public synchronized Optional<String> reload(List<X509Certificate> ringAuthorities) {
+    try {
+      List<FileTime> now = files.modified();
+      if (!now.equals(modified)) {
+        PemFiles.Loaded next = files.load();
+        Renewals.check(loaded, next, names, ringAuthorities);
+        loaded = next;
+        modified = now;
+        LOG.info("HTTP reloaded its certificate from {}", files.chain());
       }
+      return Optional.empty();
+    } catch (IOException | GeneralSecurityException e) {
+      modified = List.of();
+      return Optional.of("HTTP keeps its current certificate: " + explain(files, e));
     }
-    return loaded.context();
   }
 
   /** Returns the DNS names and IP addresses in the certificate that is in use. */
@@ -71,7 +80,7 @@ public final class Tls {
 
   /** Returns the first handler of a connection. A plain HTTP client gets a plain error response. */
   ChannelHandler first() {
-    return new OptionalSslHandler(current()) {
+    return new OptionalSslHandler(loaded.context()) {
       @Override
       protected ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
         return ProtocolSniffer.rejecting("this port requires TLS: use https://");

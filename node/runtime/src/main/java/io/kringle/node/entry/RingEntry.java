@@ -1,12 +1,12 @@
 package io.kringle.node.entry;
 
-import io.kringle.ring.RingListener;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.RingListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

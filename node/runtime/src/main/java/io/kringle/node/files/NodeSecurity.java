@@ -10,6 +10,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.routing.secure.SecureRoutingConfig;
+import io.kringle.spi.Frontend;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
@@ -18,14 +19,16 @@ import io.kringle.transport.identity.Revocation;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +50,15 @@ public final class NodeSecurity {
   private final Optional<PublicIdentity> inPublic;
   private final PeerAuthenticator identification;
   private final Optional<RevocationFile> revocations;
+  private final boolean isAdmitted;
   private long warnedAt = Long.MAX_VALUE;
+  private volatile List<Frontend.Server> servers = List.of();
+
+  /** Why the node's own files were refused. They are then read again, since time may mend them. */
+  private Optional<String> refusal = Optional.empty();
+
+  /** That reason, and those of the servers. */
+  private volatile List<String> refusals = List.of();
 
   /**
    * Loads the credentials.
@@ -59,7 +70,7 @@ public final class NodeSecurity {
     this.config = config;
     files = new CredentialFiles(config);
     token = ClientToken.of(config, files.hasCertificate());
-    boolean isAdmitted = files.hasCertificate() || token.isPresent();
+    isAdmitted = files.hasCertificate() || token.isPresent();
     mode = config.security().mode().orElse(isAdmitted ? Mode.REQUIRE : Mode.OPEN);
     boolean isOpenToAll =
         mode == Mode.PUBLIC || config.security().mode().equals(Optional.of(Mode.OPEN));
@@ -244,16 +255,33 @@ public final class NodeSecurity {
    * @return revocations that an operator has added
    */
   public List<Revocation> refresh() {
-    if (inPublic.isPresent() || (!files.hasCertificate() && token.isEmpty())) {
-      return List.of();
-    }
+    boolean hasFiles = inPublic.isEmpty() && (isAdmitted || files.hasCertificate());
+    List<Revocation> fresh = hasFiles ? refreshOwn() : List.of();
+    List<X509Certificate> authorities =
+        hasFiles ? identification.credentials().authorities() : List.of();
+    List<String> current =
+        Stream.concat(
+                refusal.stream(),
+                servers.stream().flatMap(server -> server.reloadCertificate(authorities).stream()))
+            .toList();
+    current.stream().filter(line -> !refusals.contains(line)).forEach(line -> LOG.warn("{}", line));
+    refusals = current;
+    return fresh;
+  }
+
+  /** Lets {@link #refresh} reload the certificates of these servers too. Thread-safe. */
+  public void watch(Collection<Frontend.Server> started) {
+    servers = List.copyOf(started);
+  }
+
+  private List<Revocation> refreshOwn() {
     if (token.filter(ClientToken::reload).isPresent()) {
       identification.renew(identification.credentials());
       LOG.info("the client reconnects with a new access token");
     }
     List<Revocation> fresh = new ArrayList<>();
-    if (files.haveChanged()) {
-      renew(fresh);
+    if (refusal.isPresent() || files.haveChanged()) {
+      refusal = renew(fresh).map(why -> "the node keeps its current certificate: " + why);
       // The file may have brought the ring key that has signed them.
       fresh.addAll(identification.revoke(files.revocations()));
     }
@@ -262,38 +290,31 @@ public final class NodeSecurity {
     return fresh;
   }
 
-  /** All members of a group read a wrong file at once, so none of them may adopt it. */
-  private void requireRenewal(Credentials ofGroup) {
-    requireValid(ofGroup);
-    if (Collections.disjoint(ofGroup.issuerNames(), identification.credentials().issuerNames())) {
-      throw ApiFailures.cannotStart("it belongs to another ring, " + ofGroup.issuerNames());
+  /** Adopts the files, or returns why they cannot work. */
+  private Optional<String> renew(List<Revocation> fresh) {
+    if (token.isEmpty() && !files.hasCertificate()) {
+      return Optional.of("its node.crt is gone, so it could not start again: restore the file");
     }
-  }
-
-  private void renew(List<Revocation> fresh) {
     try {
       Id before = identification.credentials().id();
       Credentials renewed = files.read();
-      if (isOfGroup()) {
-        fresh.addAll(identification.revoke(files.revocations()));
-        requireRenewal(renewed);
+      fresh.addAll(identification.revoke(files.revocations()));
+      if (!EvenIds.haveSameKey(renewed.id(), before)) {
+        return Optional.of(
+            "the new one is for node %s: issue it again with --keep-id %s"
+                .formatted(renewed.id(), before));
       }
-      if (EvenIds.haveSameKey(renewed.id(), before)) {
+      Optional<String> objection = identification.objectionToRenewal(renewed);
+      if (objection.isEmpty()) {
         identification.renew(renewed);
         LOG.info(
             "the node has a new certificate, valid until {}, and trusts certificates issued by {}",
             renewed.until(),
             renewed.issuerNames());
-      } else {
-        LOG.warn(
-            "ignoring the new certificate: it is for node {}, but this is node {}: issue it again"
-                + " with --keep-id {}",
-            renewed.id(),
-            before,
-            before);
       }
+      return objection.map(why -> "in the changed files, " + why);
     } catch (KringleException unusable) {
-      LOG.warn("ignoring the new certificate: {}", unusable.getMessage());
+      return Optional.of(String.valueOf(unusable.getMessage()));
     }
   }
 
@@ -326,6 +347,7 @@ public final class NodeSecurity {
 
   /** Adds what an operator must renew or correct, and the security warnings. Thread-safe. */
   public void health(HealthReport report) {
+    refusals.forEach(text -> report.action(Finding.CERTIFICATE_REFUSED, text));
     expiryWarning().ifPresent(text -> report.action(Finding.CERTIFICATE_EXPIRY, text));
     token.flatMap(ClientToken::warning).ifPresent(text -> report.action(Finding.TOKEN_FILE, text));
     revocations

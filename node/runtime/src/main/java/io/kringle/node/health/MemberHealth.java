@@ -20,6 +20,7 @@ import io.kringle.ring.membership.Ring;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Determines the health of a member. A member is ready when it has joined its ring, votes in all
@@ -188,12 +189,22 @@ public final class MemberHealth extends HealthCheck implements RingListener {
             arc.isBlocked() ? "; " + UnavailableArc.remedy(arc.number()) : "");
   }
 
+  /** A replica is not merely unreachable if a live node has taken its address. */
+  private String absence(Peer replica) {
+    boolean isReplaced =
+        Stream.concat(Stream.of(ring.self()), ring.leafSet().peers().stream())
+            .anyMatch(live -> live.endpoint().equals(replica.endpoint()) && !live.equals(replica));
+    return isReplaced
+        ? "has lost its data (a node has started there without it, as after a replaced disk)"
+        : "is unreachable";
+  }
+
   private String line(UnavailableArc.Member member) {
     Peer peer = member.peer();
     String state =
         peer.equals(ring.self())
             ? "is this node"
-            : member.isReachable() ? "is reachable" : "is unreachable";
+            : member.isReachable() ? "is reachable" : absence(peer);
     return "%s at %s %s%s"
         .formatted(
             peer.id().brief(),

@@ -22,7 +22,8 @@ public final class UnreachableMembers implements RingListener {
   private static final long LIFETIME_NANOS = Duration.ofSeconds(30).toNanos();
   private static final String REPLACED =
       "this node has the address of an earlier member, %s, but not its data, as after a replaced"
-          + " disk: the other replicas restore the data if they are a majority; see 'kringle status'";
+          + " disk: the other replicas restore the data if they are a majority; see 'kringle"
+          + " status'";
   private static final List<Failure.Kind> EXPLAINED =
       List.of(Failure.Kind.UNAVAILABLE, Failure.Kind.OUTCOME_UNKNOWN, Failure.Kind.TIMEOUT);
 

@@ -20,7 +20,8 @@ interface NodeInstance {
   /**
    * Joins, rejoins or starts a ring, and persists the ring id.
    *
-   * @return the ring id, or zero for a client that starts without its ring; fails with {@link KringleException}
+   * @return the ring id, or zero for a client that starts without its ring; fails with {@link
+   *     KringleException}
    */
   CompletionStage<Id> enter();
 

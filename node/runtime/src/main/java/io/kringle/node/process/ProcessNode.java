@@ -204,7 +204,7 @@ final class ProcessNode implements NodeInstance {
               @Override
               public boolean isJoining() {
                 NodeStack present = stack;
-                return present == null || !present.ring().isActive();
+                return present == null || !present.ring().isActive() || ringId().isEmpty();
               }
 
               @Override
@@ -325,7 +325,12 @@ final class ProcessNode implements NodeInstance {
     CompletableFuture<Id> started = answer.thenApplyAsync(this::remember, disk).copy();
     call(
         target -> {
-          RingEntry.onStartWithoutRing(target, () -> started.complete(Id.ZERO));
+          RingEntry.onStartWithoutRing(
+              target,
+              () -> {
+                var unusedEntry = answer.thenRun(transport::enteredRing);
+                started.complete(Id.ZERO);
+              });
           entry.enter(target, assignment::before, result -> entered(answer, result));
         });
     return started;

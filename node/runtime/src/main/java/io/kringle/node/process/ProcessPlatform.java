@@ -237,7 +237,9 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public Map<String, Frontend.Server> startFrontends(Kringle node) {
-    return Frontends.start(node, config);
+    Map<String, Frontend.Server> servers = Frontends.start(node, config);
+    instances.security().watch(servers.values());
+    return servers;
   }
 
   @Override

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Health;
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
+import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.identity.Revocation;
@@ -17,6 +19,7 @@ import io.kringle.transport.identity.RingKey.Admission;
 import io.kringle.transport.identity.RingKey.Admitted;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -275,6 +278,58 @@ class NodeSecurityTest {
     security.refresh();
 
     assertThat(security.identification().credentials().id()).isEqualTo(first.id());
+  }
+
+  private String issue(RingKey issuer, SigningKey key, Id id, Instant at) {
+    return issuer
+        .admit(
+            Admission.of(SigningKey.publicKey(key.publicText()), Optional.of(id), "node", QUARTER),
+            at)
+        .pem();
+  }
+
+  private void install(String certificate) throws IOException {
+    AtomicFile.write(
+        CredentialFiles.admission(data()), certificate.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Test
+  void aReloadRefusesWhatCannotWorkAndSaysSoUntilItIsMended() throws IOException {
+    Admitted first = admit(Optional.empty(), QUARTER);
+    NodeSecurity security = security();
+    security.refresh();
+    Credentials before = security.identification().credentials();
+    SigningKey key = NodeKeyFile.readOrCreate(data());
+    Instant now = Instant.now();
+    String good = issue(ring, key, first.id(), now);
+    Map<String, String> unusable =
+        Map.of(
+            "another key", issue(ring, SigningKey.create(), first.id(), now),
+            "another ring", issue(RingKey.create("old", now), key, first.id(), now),
+            "no longer trust", issue(ring.successor(now), key, first.id(), now),
+            "expired at", issue(ring, key, first.id(), now.minus(QUARTER.plusDays(1))),
+            "not valid before", issue(ring, key, first.id(), now.plus(QUARTER)),
+            "--keep-id", issue(ring, key, Id.ZERO, now),
+            "incomplete", good.substring(0, good.length() - 100),
+            "no certificate", "");
+
+    for (Map.Entry<String, String> each : unusable.entrySet()) {
+      install(each.getValue());
+      security.refresh();
+      assertThat(security.identification().credentials()).as(each.getKey()).isSameAs(before);
+      assertThat(healthOf(security).actions())
+          .singleElement()
+          .asString()
+          .contains(each.getKey(), "[certificate-refused]");
+    }
+    Files.delete(CredentialFiles.admission(data()));
+    security.refresh();
+    assertThat(healthOf(security).actions()).singleElement().asString().contains("is gone");
+
+    install(good);
+    security.refresh();
+    assertThat(security.identification().credentials()).isNotSameAs(before);
+    assertThat(healthOf(security).actions()).isEmpty();
   }
 
   /** The files could be of any authority; this one signs with the key of a ring. */

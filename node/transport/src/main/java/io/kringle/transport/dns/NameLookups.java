@@ -1,8 +1,8 @@
 package io.kringle.transport.dns;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.ConnectionFailures;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -89,7 +89,8 @@ public final class NameLookups {
           service.lookUp(host).stream().filter(each -> !each.isAnyLocalAddress()).toList();
       result = found.isEmpty() ? result : Result.ok(found);
     } catch (UnknownHostException unknown) {
-      result = failed("the name " + host + " has no address (" + ConnectionFailures.UNKNOWN_HOST + ")");
+      result =
+          failed("the name " + host + " has no address (" + ConnectionFailures.UNKNOWN_HOST + ")");
     } finally {
       inFlight.remove(host);
       answer.complete(result);

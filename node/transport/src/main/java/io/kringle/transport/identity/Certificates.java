@@ -42,13 +42,14 @@ final class Certificates {
   private static final String BASIC_CONSTRAINTS = "2.5.29.19";
   private static final String KEY_USAGE = "2.5.29.15";
   private static final String ALTERNATIVE_NAMES = "2.5.29.17";
+  private static final String NAME_CONSTRAINTS = "2.5.29.30";
   private static final String SUBJECT_KEY_ID = "2.5.29.14";
   private static final String AUTHORITY_KEY_ID = "2.5.29.35";
   private static final byte DIGITAL_SIGNATURE = (byte) 0x80;
   private static final byte SIGN_CERTIFICATES = 0x04;
   private static final int URI = 6;
-  private static final int DNS = 2;
-  private static final int IP = 7;
+  static final int DNS = 2;
+  static final int IP = 7;
 
   /** Matches IP addresses, which are never resolved. */
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
@@ -77,6 +78,13 @@ final class Certificates {
 
   static X509Certificate sign(Content content, SigningKey issuer) {
     return sign(randomSerial(), content, issuer);
+  }
+
+  /** Creates a certificate of an authority that may vouch only for the given hosts. */
+  static X509Certificate constrained(Content content, Collection<String> hosts, SigningKey issuer) {
+    byte[] constraints =
+        extension(NAME_CONSTRAINTS, Der.truth(), NameConstraints.permitting(hosts));
+    return sign(randomSerial(), content, issuer, constraints);
   }
 
   /** Creates a self-signed certificate. */
@@ -108,7 +116,8 @@ final class Certificates {
     return new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
   }
 
-  private static X509Certificate sign(BigInteger serial, Content content, SigningKey issuer) {
+  private static X509Certificate sign(
+      BigInteger serial, Content content, SigningKey issuer, byte[]... further) {
     byte[] statement =
         Der.sequence(
             Der.explicit(0, Der.integer(BigInteger.TWO)),
@@ -118,7 +127,7 @@ final class Certificates {
             Der.sequence(Der.time(content.from()), Der.time(content.until())),
             name(content.subject()),
             content.key().getEncoded(),
-            Der.explicit(3, extensions(content, issuer.publicHalf())));
+            Der.explicit(3, extensions(content, issuer.publicHalf(), further)));
     byte[] signed = Der.sequence(statement, ECDSA_SHA256, Der.bits(0, issuer.signAsDer(statement)));
     try {
       return parse(signed);
@@ -131,7 +140,7 @@ final class Certificates {
     return Der.sequence(Der.set(Der.sequence(Der.object(COMMON_NAME), Der.text(common))));
   }
 
-  private static byte[] extensions(Content content, PublicKey issuer) {
+  private static byte[] extensions(Content content, PublicKey issuer, byte[][] further) {
     byte[] constraints = content.isIssuer() ? Der.sequence(Der.truth()) : Der.sequence();
     byte[] usage =
         content.isIssuer() ? Der.bits(2, SIGN_CERTIFICATES) : Der.bits(7, DIGITAL_SIGNATURE);
@@ -152,15 +161,25 @@ final class Certificates {
     Stream<byte[]> alternative =
         Stream.of(extension(ALTERNATIVE_NAMES, new byte[0], Der.sequence(names)))
             .filter(any -> names.length > 0);
-    return Der.sequence(Stream.concat(required, alternative).toArray(byte[][]::new));
+    return Der.sequence(
+        Stream.of(required, alternative, Stream.of(further))
+            .flatMap(each -> each)
+            .toArray(byte[][]::new));
   }
 
   private static byte[] host(String host) {
-    if (!ADDRESS.matcher(host).matches()) {
-      return Der.implicit(DNS, host.getBytes(US_ASCII));
-    }
+    return isAddress(host)
+        ? Der.implicit(IP, address(host))
+        : Der.implicit(DNS, host.getBytes(US_ASCII));
+  }
+
+  static boolean isAddress(String host) {
+    return ADDRESS.matcher(host).matches();
+  }
+
+  static byte[] address(String host) {
     try {
-      return Der.implicit(IP, InetAddress.getByName(host).getAddress());
+      return InetAddress.getByName(host).getAddress();
     } catch (UnknownHostException malformed) {
       throw new IllegalArgumentException("'" + host + "' is not a valid IP address", malformed);
     }
@@ -183,7 +202,9 @@ final class Certificates {
             .filter(block -> block.label().equals(Pem.CERTIFICATE))
             .map(block -> ofBytes(block.bytes()))
             .toList();
-    if (found.isEmpty()) {
+    if (pem.lastIndexOf("-----BEGIN") > pem.lastIndexOf("-----END")) {
+      throw new IllegalArgumentException("it is incomplete");
+    } else if (found.isEmpty()) {
       throw new IllegalArgumentException("it contains no certificate");
     }
     return found;

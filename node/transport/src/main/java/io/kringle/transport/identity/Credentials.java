@@ -141,6 +141,11 @@ public final class Credentials {
     return new Credentials(key, chain, id, issuers.with(ringKeys), requiredWork);
   }
 
+  /** Returns the authorities that the node trusts. */
+  public List<X509Certificate> authorities() {
+    return issuers.certificates();
+  }
+
   public List<String> issuerNames() {
     return issuers.names();
   }

@@ -98,8 +98,8 @@ final class Der {
     out.write(arc & LOW_BITS | continuation);
   }
 
-  static byte[] explicit(int tag, byte[] value) {
-    return value(CONTEXT | CONSTRUCTED | tag, value);
+  static byte[] explicit(int tag, byte[]... parts) {
+    return value(CONTEXT | CONSTRUCTED | tag, parts);
   }
 
   static byte[] implicit(int tag, byte[] bytes) {

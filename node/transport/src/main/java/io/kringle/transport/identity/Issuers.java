@@ -57,8 +57,12 @@ final class Issuers {
     return new Issuers(Stream.concat(certificates.stream(), more.stream()).toList());
   }
 
+  List<X509Certificate> certificates() {
+    return List.copyOf(certificates);
+  }
+
   List<String> names() {
-    return certificates.stream().map(Certificates::subject).sorted().toList();
+    return certificates.stream().map(Certificates::subject).distinct().sorted().toList();
   }
 
   /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
@@ -73,8 +77,8 @@ final class Issuers {
           : unproven(node, "has no valid P-256 key");
     }
     List<X509Certificate> path =
-        chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
-    if (certificates.contains(node)) {
+        chain.stream().filter(certificate -> !contains(certificate)).toList();
+    if (contains(node)) {
       return new Unproven(
           "the certificate of a ring key (the issuer) cannot be used as a node certificate");
     }

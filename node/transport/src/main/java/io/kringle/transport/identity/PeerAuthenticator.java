@@ -227,6 +227,38 @@ public final class PeerAuthenticator {
         : Optional.empty();
   }
 
+  /**
+   * Returns why renewed credentials would cut this node off. Its current credentials stand in for
+   * those of its peers: they must accept the new certificate, and their issuer must stay trusted.
+   */
+  public Optional<String> objectionToRenewal(Credentials renewed) {
+    Credentials own = credentials();
+    if (own.isClient() || own.issuerNames().isEmpty()) {
+      return Optional.empty();
+    }
+    Instant now = clock.instant();
+    String restart = "; if that is intended, restart the node";
+    if (!renewed.chain().equals(own.chain())) {
+      Optional<String> invalid = rejection(renewed);
+      if (invalid.isPresent()) {
+        return invalid;
+      } else if (own.check(renewed.chain(), revocations, now) instanceof Unproven foreign) {
+        return Optional.of(
+            "%s: issue it with %s%s".formatted(foreign.reason(), own.issuerNames(), restart));
+      }
+    }
+    return own.check(own.chain(), revocations, now) instanceof CertificateVerdict.Proven proof
+        ? proof
+            .issuer()
+            .filter(issuer -> !renewed.issuers().contains(issuer))
+            .map(Certificates::subject)
+            .map(
+                name ->
+                    "the node would no longer trust '%s', which its peers may still use: keep that certificate among the trusted ones%s"
+                        .formatted(name, restart))
+        : Optional.empty();
+  }
+
   /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
   public List<Revocation> revoke(Collection<Revocation> received) {
     return revocations.add(received, credentials().issuers());

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -41,18 +42,24 @@ public final class RingKey {
     // The key id distinguishes the certificates of two rings with the same name.
     String subject = word("name", name) + " ring " + key.id().brief();
     return new RingKey(
-        key,
-        Certificates.sign(
-            new Certificates.Content(
-                subject,
-                subject,
-                key.publicHalf(),
-                now.minus(SKEW),
-                Certificates.NEVER,
-                true,
-                List.of(),
-                List.of()),
-            key));
+        key, Certificates.sign(authority(subject, subject, key, now.minus(SKEW)), key));
+  }
+
+  private static Certificates.Content authority(
+      String issuer, String subject, SigningKey key, Instant from) {
+    return new Certificates.Content(
+        issuer, subject, key.publicHalf(), from, Certificates.NEVER, true, List.of(), List.of());
+  }
+
+  /**
+   * Generates the next key of this ring. This key certifies it, so whoever trusts this key also
+   * accepts the nodes that the next one admits.
+   */
+  public RingKey successor(Instant now) {
+    RingKey next = create(name().replaceFirst(" .*", ""), now);
+    return new RingKey(
+        next.key,
+        Certificates.sign(authority(name(), next.name(), next.key, now.minus(SKEW)), key));
   }
 
   /**
@@ -75,7 +82,27 @@ public final class RingKey {
     return certificate;
   }
 
-  /** Returns the ring's certificate, which is public. */
+  /**
+   * Returns the certificate that clients should trust. Browsers and curl let it vouch only for the
+   * given hosts. Nodes and Java clients use only its key, so they also accept later hosts.
+   */
+  public String authorityPem(Collection<String> hosts) {
+    Certificates.Content content =
+        authority(name(), name(), key, certificate.getNotBefore().toInstant());
+    return Certificates.toPem(List.of(Certificates.constrained(content, hosts, key)));
+  }
+
+  /** Returns whether a text has certificates of this key, and of no other. */
+  public boolean isAuthority(String pem) {
+    try {
+      return Certificates.ofPem(pem).stream()
+          .allMatch(each -> each.getPublicKey().equals(key.publicHalf()));
+    } catch (IllegalArgumentException malformed) {
+      return false;
+    }
+  }
+
+  /** Returns the certificate that follows a node's own in its chain. It is public. */
   public String certificatePem() {
     return Certificates.toPem(List.of(certificate));
   }

@@ -1,9 +1,9 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.codec.GoAway;
 import io.kringle.codec.LivenessReply;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links.SecureMessage;

@@ -1,7 +1,7 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.codec.DuplicateRefused;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.AccessTokens.Verdict;

@@ -1,7 +1,7 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.Result;
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.dns.NameLookups;
 import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
