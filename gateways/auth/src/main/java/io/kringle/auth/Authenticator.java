@@ -43,6 +43,8 @@ public final class Authenticator {
   private static Supplier<TokenSource> source(FrontendContext context) {
     TokenService service = context.node().feature(TokenService.class);
     TokenSource stored = Tokens.of(context).source();
+    CompletableFuture<?> ended = context.node().ended().onLoop().toCompletableFuture();
+    Tokens.of(context).recovery.follow(() -> !ended.isDone() && !service.isClient());
     TokenSource asked = new VerifiedClaims(service::verify, System::nanoTime);
     return () -> service.isClient() ? asked : stored;
   }
@@ -88,6 +90,21 @@ public final class Authenticator {
    */
   public CompletionStage<Verdict> authenticate(String text, InetAddress from) {
     return authenticate(Claim.ofToken(text), from);
+  }
+
+  /**
+   * Authenticates a token for a step of a recovery. If the ring cannot look it up, this also accepts
+   * the admin token from {@code kringle init}, unless this node has seen it revoked.
+   */
+  public CompletionStage<Verdict> authenticateForRecovery(String text, InetAddress from) {
+    Optional<Claim> claim = Claim.ofToken(text);
+    return authenticate(claim, from)
+        .exceptionallyCompose(
+            failure ->
+                claim
+                    .flatMap(tokens.get()::forRecovery)
+                    .map(known -> CompletableFuture.<Verdict>completedFuture(new Verdict.Accepted(known.grant())))
+                    .orElseGet(() -> CompletableFuture.failedFuture(failure)));
   }
 
   /** A repeated claim is no new guess: all processes of an application may have one wrong token. */

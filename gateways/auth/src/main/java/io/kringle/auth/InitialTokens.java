@@ -34,7 +34,7 @@ public final class InitialTokens {
   public static final InitialTokens NONE = new InitialTokens(List.of());
 
   /** Marks the ids of initial tokens, so that nodes without the file recognize them too. */
-  private static final String ID_PREFIX = "1717a1";
+  static final String ID_PREFIX = "1717a1";
 
   private static final int RANDOM_ID_BYTES = 5;
 
@@ -66,7 +66,10 @@ public final class InitialTokens {
    * @throws IOException if the file is unreadable or damaged
    */
   public static InitialTokens in(Path directory) throws IOException {
-    Path file = directory.resolve(FILE);
+    return read(directory.resolve(FILE));
+  }
+
+  static InitialTokens read(Path file) throws IOException {
     List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
     List<IssuedToken> parsed =
         lines.stream()
@@ -77,6 +80,10 @@ public final class InitialTokens {
       throw new IOException(file + " is damaged: copy it again from another node, or delete it");
     }
     return new InitialTokens(parsed);
+  }
+
+  List<IssuedToken> all() {
+    return tokens;
   }
 
   public boolean isEmpty() {

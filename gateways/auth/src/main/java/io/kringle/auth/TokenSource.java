@@ -18,4 +18,9 @@ interface TokenSource {
   default boolean isRepeated(Claim claim) {
     return false;
   }
+
+  /** Returns the token if it is one of the {@link RecoveryTokens}, without a lookup. */
+  default Optional<IssuedToken> forRecovery(Claim claim) {
+    return Optional.empty();
+  }
 }

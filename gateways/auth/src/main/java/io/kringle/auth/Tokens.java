@@ -31,14 +31,16 @@ public final class Tokens {
 
   private final KringleStore store;
   private final InitialTokens initial;
+  final RecoveryTokens recovery;
   private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
   public Tokens(KringleStore store) {
-    this(store, InitialTokens.NONE);
+    this(store, InitialTokens.NONE, RecoveryTokens.none(store));
   }
 
-  Tokens(KringleStore store, InitialTokens initial) {
+  Tokens(KringleStore store, InitialTokens initial, RecoveryTokens recovery) {
+    this.recovery = recovery;
     this.store = store;
     this.initial = initial;
     recent = new TokenCache(this::read, System::nanoTime);
@@ -47,13 +49,13 @@ public final class Tokens {
   /** Returns the instance that all front ends of a node share. */
   public static Tokens of(FrontendContext context) {
     return context.shared(
-        Tokens.class, () -> new Tokens(context.node().store().onLoop(), initialTokens(context)));
+        Tokens.class, () -> in(context.data(), context.node().store().onLoop()));
   }
 
-  private static InitialTokens initialTokens(FrontendContext context) {
-    Optional<Path> data = context.data();
+  static Tokens in(Optional<Path> data, KringleStore store) {
     try {
-      return data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
+      InitialTokens initial = data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
+ return new Tokens(store, initial, RecoveryTokens.in(data, store, initial));
     } catch (IOException unusable) {
       throw new IllegalArgumentException(
           "cannot read the initial tokens: " + unusable.getMessage(), unusable);
@@ -121,10 +123,10 @@ public final class Tokens {
         InitialTokens.isInitial(id)
             ? markRevoked(id)
             : store.delete(KEY_PREFIX + id).thenApply(WriteResult::written);
-    return existed.thenApply(
+    return existed.thenCompose(
         result -> {
           recent.invalidate(id);
-          return result;
+          return recovery.revoked(id).thenApply(done -> result);
         });
   }
 
@@ -152,11 +154,15 @@ public final class Tokens {
   private CompletionStage<Optional<IssuedToken>> read(String id) {
     return store
         .get(KEY_PREFIX + id)
-        .thenApply(entry -> entry.value().isPresent() ? parse(entry) : initial.find(id));
+        .thenApply(entry -> entry.value().isPresent() ? parse(entry) : unstored(id));
+  }
+
+  private Optional<IssuedToken> unstored(String id) {
+    return recovery.find(id).or(() -> initial.find(id).filter(token -> !RecoveryTokens.isAdmin(token)));
   }
 
   /** A record that names another id permits nothing, since that id would not revoke it. */
-  private static Optional<IssuedToken> parse(StoreEntry entry) {
+  static Optional<IssuedToken> parse(StoreEntry entry) {
     return entry
         .value()
         .flatMap(IssuedToken::parse)
@@ -174,6 +180,11 @@ public final class Tokens {
       @Override
       public CompletableFuture<Optional<IssuedToken>> find(String id) {
         return recent.find(id);
+      }
+
+      @Override
+      public Optional<IssuedToken> forRecovery(Claim claim) {
+        return recovery.find(claim.id()).filter(claim::matches);
       }
 
       @Override

@@ -1,5 +1,6 @@
 package io.kringle.auth;
 
+import java.nio.charset.StandardCharsets;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
@@ -25,12 +26,17 @@ final class MapStore {
             future(CompletableFuture.completedFuture(respond(records, method, arguments))));
   }
 
+  static KringleStore failing(Throwable cause) {
+    return proxy(KringleStore.class, (self, method, arguments) -> future(CompletableFuture.failedFuture(cause)));
+  }
+
   private static Object respond(
       SortedMap<String, byte[]> records, Method method, Object[] arguments) {
     return switch (method.getName()) {
       case "get" -> entry(records, (String) arguments[0]);
       case "put" -> {
-        boolean created = records.put((String) arguments[0], (byte[]) arguments[1]) == null;
+        byte[] value = arguments[1] instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : (byte[]) arguments[1];
+        boolean created = records.put((String) arguments[0], value) == null;
         yield new WriteResult(true, 1, true, created);
       }
       case "delete" -> new WriteResult(records.remove(arguments[0]) != null, 2, false, false);

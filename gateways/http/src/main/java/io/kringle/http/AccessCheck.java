@@ -2,6 +2,8 @@ package io.kringle.http;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
+import io.kringle.http.model.AdminPaths;
+import java.util.Set;
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
@@ -28,6 +30,10 @@ final class AccessCheck {
   private static final String SCHEME = "Bearer ";
   private static final String PROTOCOL = "http";
 
+  /** What an operator needs before the arc that stores the operator's token works again. */
+  private static final Set<String> RECOVERY_PATHS =
+      Set.of(AdminPaths.NODE, AdminPaths.NODES, AdminPaths.CLIENTS, AdminPaths.BACKUP, AdminPaths.ARC_RECOVERY, AdminPaths.GAP_RECOVERY);
+
   private final Optional<Authenticator> authenticator;
   private final AuthFailureLog failures;
   private final SharedLimit requests;
@@ -52,7 +58,7 @@ final class AccessCheck {
       Grant caller = authenticator.isEmpty() ? Grant.OPEN : Grant.NOTHING;
       return enter(route, request.withCaller(caller), handler);
     }
-    CompletableFuture<Grant> caller = caller(authenticator.get(), request).toCompletableFuture();
+    CompletableFuture<Grant> caller = caller(authenticator.get(), route, request).toCompletableFuture();
     if (caller.isDone()) {
       return caller.thenCompose(known -> enterWithToken(route, request.withCaller(known), handler));
     }
@@ -71,7 +77,7 @@ final class AccessCheck {
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
+  private CompletionStage<Grant> caller(Authenticator authenticator, Route route, Request request) {
     List<String> values = request.http().headers().getAll(HEADER);
     if (values.size() > 1) {
       throw badRequest("a request must have at most one " + HEADER + " header");
@@ -81,8 +87,11 @@ final class AccessCheck {
       throw unauthorized("this request requires a token: " + HEADER + ": Bearer TOKEN");
     }
     String token = values.get(0).substring(SCHEME.length()).strip();
-    return authenticator
-        .authenticate(token, request.from())
+    CompletionStage<Verdict> checked =
+        RECOVERY_PATHS.contains(route.path().toString())
+            ? authenticator.authenticateForRecovery(token, request.from())
+            : authenticator.authenticate(token, request.from());
+    return checked
         .handle(
             (verdict, failure) -> {
               if (failure != null) {
