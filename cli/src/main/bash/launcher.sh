@@ -114,6 +114,7 @@ launch() {
   if ((release >= 23)); then options+=(--sun-misc-unsafe-memory-access=allow); fi
 
   # Report which streams are terminals, since Java cannot test a single stream.
+  if [[ -t 0 ]]; then options+=(-Dkringle.terminal.in=true); fi
   if [[ -t 1 ]]; then options+=(-Dkringle.terminal.out=true); fi
   if [[ -t 2 ]]; then options+=(-Dkringle.terminal.err=true); fi
 

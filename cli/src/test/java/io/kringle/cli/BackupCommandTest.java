@@ -3,6 +3,11 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.cli.backup.RestoreCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.Map;
 import io.kringle.Kringle;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
@@ -87,13 +92,58 @@ final class BackupCommandTest {
 
       run(Exit.FAILED, original, "restore", name);
       assertThat(err.toString()).contains("the ring is not empty");
-      assertThat(run(Exit.DONE, original, "restore", name, "--merge-prefix", "gr"))
+      assertThat(run(Exit.DONE, original, "restore", name, "--merge-prefix", "gr", "--accept-data-loss"))
           .isEqualToIgnoringNewLines("merged 1 record");
     }
     byte[] before = Files.readAllBytes(file);
     run(Exit.FAILED, gone, new String[] {"backup", name});
     assertThat(directory.toFile().list()).containsExactly("ring.backup");
     assertThat(file).hasBinaryContent(before);
+  }
+
+  @Test
+  void everyMergeWarnsAndWritesNothingUntilItIsConfirmed() {
+    String file = directory.resolve("ring.backup").toString();
+    String zero = "0".repeat(40);
+    Map<String, String> values = Map.of("--merge-prefix", "", "--merge-range", zero + ".." + zero);
+    assertThat(CommandSpec.forAnnotatedObject(new RestoreCommand()).optionsMap().keySet())
+        .filteredOn(name -> name.startsWith("--merge"))
+        .hasSameElementsAs(values.keySet());
+    try (Kringle node = start()) {
+      node.store().put("account", "old").await();
+      run(Exit.DONE, node, "backup", file);
+      values.forEach(
+          (option, value) -> {
+            node.store().put("account", "new").await();
+            run(Exit.USAGE, node, "restore", file, option, value);
+            assertThat(err.toString()).contains("--accept-data-loss");
+            assertThat(answering("", () -> run(Exit.USAGE, node, "restore", file, option, value)))
+                .contains("split transactions", "entities", "[y/N]");
+            assertThat(node.store().get("account").await().text()).contains("new");
+
+            answering("yes", () -> run(Exit.DONE, node, "restore", file, option, value));
+            assertThat(node.store().get("account").await().text()).contains("old");
+          });
+    }
+  }
+
+  /** Runs a command as on a terminal, and returns its standard error. */
+  private static String answering(String line, Runnable command) {
+    InputStream in = System.in;
+    PrintStream original = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    List<String> terminals = List.of("kringle.terminal.in", "kringle.terminal.err");
+    terminals.forEach(name -> System.setProperty(name, "true"));
+    System.setIn(new ByteArrayInputStream((line + "\n").getBytes(UTF_8)));
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      command.run();
+    } finally {
+      terminals.forEach(System::clearProperty);
+      System.setIn(in);
+      System.setErr(original);
+    }
+    return printed.toString(UTF_8).replaceAll("\\s+", " ");
   }
 
   @Test

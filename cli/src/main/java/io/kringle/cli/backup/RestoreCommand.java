@@ -61,6 +61,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private Optional<String> range = Optional.empty();
 
   @Option(
+      names = "--accept-data-loss",
+      description = "Merge without asking, although a merge can split transactions and entities. Required without a terminal.")
+  private boolean acceptDataLoss;
+
+  @Option(
       names = "--skip-epochs",
       paramLabel = "N",
       description =
@@ -86,11 +91,15 @@ public final class RestoreCommand implements Callable<Integer> {
     BlobBackup blobs = new BlobBackup(client, false);
     VerifiedBackup backup = BackupCommand.verify(file);
     BackupSummary summary = backup.summary();
+    boolean isMerge = prefix.isPresent() || range.isPresent();
+    if (isMerge) {
+      MergeConsent.require(prefix.orElse(""), acceptDataLoss);
+    }
     Progress progress = Progress.of("bytes restored", summary.bytes());
     ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);
     try (InputStream in = ProgressInputStream.open(file)) {
       RestoreRun run = new RestoreRun(ring, backup, epochs, writers, progress.andThen(pacer));
-      if (prefix.isPresent() || range.isPresent()) {
+      if (isMerge) {
         long merged = run.merge(in, prefix.orElse(""), ids);
         progress.finish();
         node.print(

@@ -7,6 +7,10 @@ package io.kringle.cli.support;
 public final class Terminal {
   private Terminal() {}
 
+  public static boolean isIn() {
+    return Boolean.getBoolean("kringle.terminal.in");
+  }
+
   public static boolean isOut() {
     return Boolean.getBoolean("kringle.terminal.out");
   }
