@@ -96,6 +96,8 @@ public enum Finding {
   SAGA_STUCK,
   /** Nodes without a certificate can join. */
   SECURITY_MODE,
+  /** Members have different values of a setting that must agree. */
+  SETTINGS_DIFFER,
   /** All nodes are in one zone. */
   SINGLE_ZONE,
   /** The storage of a node has failed. */

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param resources the names that the node's features report, by kind. For example, {@code queues}
  *     lists up to 200 task queues of which the node leads a partition
  * @param vitals the health, storage use and certificate expiry of the node
+ * @param settings the values of the settings that must be the same on all members, by name
  */
 public record NodeInfo(
     RingMember member,
@@ -32,7 +33,8 @@ public record NodeInfo(
     List<Member> counterClockwise,
     List<Replica> arcs,
     Map<String, List<String>> resources,
-    Vitals vitals) {
+    Vitals vitals,
+    Map<String, String> settings) {
 
   /** Copies the collections. */
   public NodeInfo {
@@ -40,6 +42,7 @@ public record NodeInfo(
     counterClockwise = List.copyOf(counterClockwise);
     arcs = List.copyOf(arcs);
     resources = Map.copyOf(resources);
+    settings = Map.copyOf(settings);
   }
 
   /** Returns the names of one kind; empty if the node reports none. */

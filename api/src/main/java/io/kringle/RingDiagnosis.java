@@ -1,5 +1,7 @@
 package io.kringle;
 
+import java.util.stream.Stream;
+import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ final class RingDiagnosis {
         isUnavailable ? RingHealth.State.UNAVAILABLE : state,
         problems,
         risks,
-        byMessage(Health::actions),
+        Stream.concat(differentSettings(), byMessage(Health::actions).stream()).toList(),
         warnings());
   }
 
@@ -99,6 +101,33 @@ final class RingDiagnosis {
     return "%s at %s is %s"
         .formatted(
             member.name(), member.endpoint(), member.state().name().toLowerCase(Locale.ROOT));
+  }
+
+  /** They are actions, not risks, because a setting is changed by restarting one node at a time. */
+  private Stream<String> differentSettings() {
+    Map<String, Map<String, List<String>>> nodesByValue = new TreeMap<>();
+    for (NodeInfo node : ring.reports().stream().filter(each -> !each.isClient()).toList()) {
+      node.settings()
+          .forEach(
+              (name, value) ->
+                  nodesByValue
+                      .computeIfAbsent(name, first -> new TreeMap<>())
+                      .computeIfAbsent(value, first -> new ArrayList<>())
+                      .add(node.member().name()));
+    }
+    return nodesByValue.entrySet().stream()
+        .filter(setting -> setting.getValue().size() > 1)
+        .map(setting -> difference(setting.getKey(), setting.getValue()));
+  }
+
+  private static String difference(String setting, Map<String, List<String>> nodesByValue) {
+    String values =
+        nodesByValue.entrySet().stream()
+            .limit(MAX_NAMES)
+            .map(each -> each.getKey() + " on " + abbreviate(each.getValue().stream().sorted().toList()))
+            .collect(Collectors.joining("; "));
+    return Finding.SETTINGS_DIFFER.tag(
+        "kringle.%s must be the same on all members, but is %s: correct it, and restart one node at a time".formatted(setting, values));
   }
 
   private List<String> warnings() {

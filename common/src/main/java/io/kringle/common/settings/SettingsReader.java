@@ -53,6 +53,11 @@ public final class SettingsReader {
     this.config = config;
   }
 
+  /** Returns the settings that this reader reads. */
+  public Config config() {
+    return config;
+  }
+
   /**
    * Reads a record whose components are all settings.
    *

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.config.SharedSettings;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
 import io.kringle.common.settings.SettingsReader;
@@ -42,7 +43,7 @@ public final class MembersFeature implements Feature {
 
   @Override
   public List<Record> settings(SettingsReader reader) {
-    return List.of(reader.read("", MemberSettings.class));
+    return List.of(reader.read("", MemberSettings.class), SharedSettings.read(reader));
   }
 
   @Override

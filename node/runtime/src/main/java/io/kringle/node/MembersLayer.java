@@ -1,5 +1,8 @@
 package io.kringle.node;
 
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.ReplicaCounts;
+import io.kringle.node.config.SharedSettings;
 import io.kringle.ClientList;
 import io.kringle.Finding;
 import io.kringle.Health;
@@ -66,6 +69,7 @@ final class MembersLayer implements Layer, RingListener {
       health ->
           new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
   private Consumer<State> stateListener = changed -> {};
+  private Optional<ReplicaCounts> replicas = Optional.empty();
   private Optional<MemberMonitor> monitor = Optional.empty();
 
   MembersLayer(LayerContext context) {
@@ -93,7 +97,10 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Registers the handlers that need the whole stack. */
-  void serve(ProtocolStack stack) {
+  void serve(ProtocolStack stack, ReplicaCounts counts) {
+    replicas = Optional.of(counts);
+    // The response has the leaf's number of replicas, which may then differ from this node's.
+    isLearningNames |= counts.own() != ReplicationConfig.DEFAULT.replicas();
     Routing routing = context.routing();
     routing.onDeliver(
         NodeMessage.DescribeNode.class,
@@ -121,7 +128,7 @@ final class MembersLayer implements Layer, RingListener {
   private NodeMessage.MemberReply reply() {
     LeafSet leaves = leaves();
     return new NodeMessage.MemberReply(
-        leaves.self(), profile(), leaves.clockwise(), leaves.counterClockwise());
+        leaves.self(), profile(), leaves.clockwise(), leaves.counterClockwise(), replicas.map(ReplicaCounts::own).orElse(0));
   }
 
   private NodeMessage.Profile profile() {
@@ -151,6 +158,7 @@ final class MembersLayer implements Layer, RingListener {
         stopped,
         grant.ringDenial(Role.MONITOR).isEmpty() ? vitals : vitals.withoutDetails(),
         ids.reserved(),
+        context.settings().get(SharedSettings.class),
         grant,
         prefixes);
   }
@@ -220,6 +228,7 @@ final class MembersLayer implements Layer, RingListener {
                 if (result instanceof Result.Ok<Message> ok
                     && ok.value() instanceof NodeMessage.MemberReply reply) {
                   lastSeen.putNewest(leaf.id(), reply.profile().toMember(leaf));
+ replicas.ifPresent(counts -> counts.learn(leaf, reply.replicas()));
                 }
               });
     }

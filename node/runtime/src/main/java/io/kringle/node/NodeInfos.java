@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.kringle.node.config.SharedSettings;
 import io.kringle.ArcRecovery;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
@@ -30,7 +31,8 @@ final class NodeInfos {
         node.arcs().stream().map(NodeInfos::of).toList(),
         node.resources().stream()
             .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)),
-        of(node.vitals()));
+        of(node.vitals()),
+ new SharedSettings(node.settings()).values());
   }
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {

@@ -1,5 +1,7 @@
 package io.kringle.node;
 
+import io.kringle.node.config.SharedSettings;
+import io.kringle.ring.Added;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
@@ -74,8 +76,8 @@ sealed interface NodeMessage extends Message {
   /** Asks a node for a {@link MemberReply}, which is much smaller than its description. */
   record MemberQuery() implements NodeMessage {}
 
-  /** A node's profile, and its leaves on each side. */
-  record MemberReply(Peer self, Profile profile, List<Peer> clockwise, List<Peer> counterClockwise)
+  /** A node's profile, its leaves on each side, and its setting {@code replicas}; 0 if unknown. */
+  record MemberReply(Peer self, Profile profile, List<Peer> clockwise, List<Peer> counterClockwise, @Added int replicas)
       implements NodeMessage {
     public MemberReply {
       clockwise = List.copyOf(Ranges.atMost("clockwise", MAX_PEERS, clockwise));
@@ -116,6 +118,7 @@ sealed interface NodeMessage extends Message {
    * @param stopped the former leaves that announced a temporary stop, and have not returned
    * @param resources the names that its features report
    * @param reserved the ids that it has assigned to nodes that are about to join
+   * @param settings its {@link SharedSettings#changed}
    */
   record NodeDescription(
       Peer self,
@@ -131,8 +134,11 @@ sealed interface NodeMessage extends Message {
       List<Peer> stopped,
       List<Resources> resources,
       NodeVitals vitals,
-      ReservedIds reserved)
+      ReservedIds reserved,
+      @Added List<String> settings)
       implements NodeMessage {
+
+    private static final int MAX_SETTINGS = 64;
 
     public NodeDescription {
       clockwise = List.copyOf(clockwise);
@@ -140,6 +146,7 @@ sealed interface NodeMessage extends Message {
       arcs = List.copyOf(arcs);
       stopped = List.copyOf(Ranges.atMost("stopped", MAX_PEERS, stopped));
       resources = List.copyOf(resources);
+      settings = settings.stream().limit(MAX_SETTINGS).toList();
     }
 
     /** Returns the leaves, and the members and learners of the replica groups, with repetitions. */
@@ -155,6 +162,7 @@ sealed interface NodeMessage extends Message {
         List<Peer> stopped,
         NodeVitals vitals,
         ReservedIds reserved,
+        SharedSettings settings,
         Grant grant,
         List<String> prefixes) {
       LeafSet leaves = stack.ring().leafSet();
@@ -184,7 +192,8 @@ sealed interface NodeMessage extends Message {
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
               .toList(),
           vitals,
-          reserved);
+          reserved,
+ settings.changed());
     }
   }
 

@@ -184,7 +184,7 @@ public final class NodeStack implements ProtocolStack {
       lifecycle = new ClientLifecycle(ring, replication, layers, members()::enter);
       health = new HealthCheck(ring, replication);
     }
-    members().serve(this);
+    members().serve(this, replication.replicaCounts());
     TokenLookup.serve(this);
     network.links().prefer(this::pinnedPeers, router::contacts);
   }

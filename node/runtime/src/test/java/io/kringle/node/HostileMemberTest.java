@@ -53,7 +53,7 @@ class HostileMemberTest {
   }
 
   private static MemberReply reply(Peer self, State state, List<Peer> leaves) {
-    return new MemberReply(self, new Profile("", List.of(), "1", state, ""), leaves, leaves);
+    return new MemberReply(self, new Profile("", List.of(), "1", state, ""), leaves, leaves, 0);
   }
 
   private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> methods) {
@@ -96,7 +96,7 @@ class HostileMemberTest {
             });
     new MemberMonitor(
             new LayerContext(world, null, ring, routing, null, null, null, null, null, null),
-            () -> new MemberReply(SELF, UP, leaves.clockwise(), leaves.counterClockwise()),
+            () -> new MemberReply(SELF, UP, leaves.clockwise(), leaves.counterClockwise(), 0),
             new MemberTable(reported::add),
             new BoundedMap<>(10))
         .start();
@@ -147,6 +147,6 @@ class HostileMemberTest {
         .isThrownBy(() -> new Profile("a", Collections.nCopies(33, "tag"), "1", State.UP, ""));
     assertThatIllegalArgumentException()
         .isThrownBy(
-            () -> new MemberReply(PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of()));
+            () -> new MemberReply(PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of(), 0));
   }
 }

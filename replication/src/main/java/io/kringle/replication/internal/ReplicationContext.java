@@ -1,5 +1,6 @@
 package io.kringle.replication.internal;
 
+import io.kringle.replication.ReplicaCounts;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
@@ -42,6 +43,7 @@ public final class ReplicationContext {
   public final RingView ring;
   public final Routing routing;
   public final ReplicationConfig config;
+  public final ReplicaCounts replicaCounts;
   public final ArcStorage storage;
   public final Journal journal;
   public final WaitingRequests waiting;
@@ -133,6 +135,7 @@ public final class ReplicationContext {
     this.ring = ring;
     this.routing = routing;
     this.config = config;
+    this.replicaCounts = new ReplicaCounts(config.replicas());
     this.storage = storage;
     this.replicas = replicas;
     this.collectionHandlers = new CollectionHandlers(world);

@@ -1,5 +1,6 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.replication.ReplicaCounts;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
@@ -296,6 +297,10 @@ public final class Replication {
   /** Whether this node has voted in all arcs that belong on it at one time since its start. */
   public boolean hasInitialReplicas() {
     return initialReplicas.isComplete();
+  }
+
+  public ReplicaCounts replicaCounts() {
+    return node.replicaCounts;
   }
 
   /** Whether no local replica has any data, in its storage or in its log. */

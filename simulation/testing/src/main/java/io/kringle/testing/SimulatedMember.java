@@ -14,7 +14,7 @@ import java.util.function.Function;
 final class SimulatedMember<S> {
   private static final int PORT = 7400;
 
-  private final NodeConfig config;
+  private NodeConfig config;
   private final int number;
   private Endpoint at;
   private int addresses;
@@ -48,6 +48,10 @@ final class SimulatedMember<S> {
     }
     instance = host.start(config, at, directory, seeds, log);
     service = instance.whenJoined(application);
+  }
+
+  void configure(NodeConfig changed) {
+    config = changed;
   }
 
   /** Gives a member that is down another address, as a pod gets when it is created again. */

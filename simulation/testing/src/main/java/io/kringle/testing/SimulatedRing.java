@@ -270,6 +270,11 @@ public final class SimulatedRing<S> implements AutoCloseable {
     member.restart(host, seeds.prepareRestart(member), application);
   }
 
+  /** Replaces the {@linkplain #add(Map) own settings} of a node that is down. */
+  public void configure(int node, Map<String, ?> settings) {
+    down(node).configure(host.config(settings));
+  }
+
   /**
    * Pauses a node, as a long garbage collection does. Afterwards it handles the waiting events in
    * order.

@@ -197,14 +197,15 @@ public final class Decommission {
 
   private Optional<String> tooFew(Predicate<Peer> stays) {
     int others = (int) node.ring.leafSet().peers().stream().filter(stays).count();
-    if (others >= node.config.replicas()) {
+    int needed = node.replicaCounts.neededAfterLeaving(node.ring.leafSet().peers());
+    if (others >= needed) {
       return Optional.empty();
     }
     return Optional.of(
         others == 0
             ? "this is the only node, so all records would be lost"
             : "only %d %s would remain, but each record needs %d replicas"
-                .formatted(others, others == 1 ? "node" : "nodes", node.config.replicas()));
+                .formatted(others, others == 1 ? "node" : "nodes", needed));
   }
 
   private boolean stays(Peer leaf) {

@@ -136,7 +136,7 @@ public final class Neighbourhood {
     int edge = reach.isCircle() ? 0 : 1;
     for (int i = edge; i < nodes.size() - edge; i++) {
       Id owner = nodes.get(i).id();
-      if (Configuration.contains(desiredReplicas(owner, node.config.replicas()), peer)) {
+      if (Configuration.contains(desiredReplicas(owner, node.replicaCounts.of(owner)), peer)) {
         Id before = nodes.get(Math.floorMod(i - 1, nodes.size())).id();
         arcs.add(Arc.owned(before, owner, nodes.get((i + 1) % nodes.size()).id()));
       }

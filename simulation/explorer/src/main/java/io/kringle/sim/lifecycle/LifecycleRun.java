@@ -142,6 +142,7 @@ public final class LifecycleRun {
           case LEAVE_AND_RETURN -> nodes::leaveAndReturn;
           case REBALANCE -> new Rebalancing(context, fleet, terminal, operator, faults)::run;
           case RESTORE -> backups::restore;
+          case CHANGE_REPLICAS -> new ReplicaChange(context, fleet, terminal, operator)::run;
           case MERGE -> backups::merge;
         };
     steps.run();

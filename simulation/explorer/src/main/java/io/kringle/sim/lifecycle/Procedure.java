@@ -25,7 +25,10 @@ enum Procedure {
   /** Takes a backup, destroys the ring, and restores the backup into a new one. */
   RESTORE,
   /** Takes a backup, and merges it after records were deleted by mistake. */
-  MERGE;
+  MERGE,
+
+  /** Raises the number of replicas with a rolling restart, and lowers it again. */
+  CHANGE_REPLICAS;
 
   String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
