@@ -94,6 +94,8 @@ public enum Finding {
   RING_KEY_ROTATION,
   /** Sagas wait for an operator. */
   SAGA_STUCK,
+  /** A member may found a second ring when it restarts. */
+  SECOND_RING_RISK,
   /** Nodes without a certificate can join. */
   SECURITY_MODE,
   /** Members have different values of a setting that must agree. */

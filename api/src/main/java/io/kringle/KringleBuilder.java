@@ -62,7 +62,8 @@ public interface KringleBuilder {
 
   /**
    * Sets the nodes through which this node joins a ring, each as {@code host:port}. A node with no
-   * seeds and an empty data directory starts a new ring.
+   * seeds and an empty data directory starts a new ring, also after a restart. On several machines,
+   * give all nodes the same seeds and {@link #expect}.
    */
   default KringleBuilder seeds(String... endpoints) {
     return set("seeds", List.of(endpoints));

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicaCounts;
 import io.kringle.node.config.SharedSettings;
@@ -70,6 +71,7 @@ final class MembersLayer implements Layer, RingListener {
           new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
   private Consumer<State> stateListener = changed -> {};
   private Optional<ReplicaCounts> replicas = Optional.empty();
+  private Optional<SecondRingRisk> secondRing = Optional.empty();
   private Optional<MemberMonitor> monitor = Optional.empty();
 
   MembersLayer(LayerContext context) {
@@ -164,7 +166,9 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Also asks each new leaf for its name from now on, so that it can be named once it is dead. */
-  void setHost(Function<Health, NodeInfo.Vitals> vitals) {
+  void setHost(Function<Health, NodeInfo.Vitals> vitals, SecondRingRisk risk) {
+    context.ring().listen(risk);
+    secondRing = Optional.of(risk);
     host = vitals;
     isLearningNames = true;
   }
@@ -317,6 +321,7 @@ final class MembersLayer implements Layer, RingListener {
 
   @Override
   public void health(HealthReport report) {
+    secondRing.ifPresent(risk -> risk.health(report));
     if (monitor.filter(running -> running.size() >= KringleMembers.MAX_MEMBERS).isPresent()) {
       report.warning(
           Finding.MEMBER_LIST_PARTIAL,

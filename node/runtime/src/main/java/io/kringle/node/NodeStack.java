@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.Health;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
@@ -450,8 +451,8 @@ public final class NodeStack implements ProtocolStack {
    * Sets the function that adds the process's part to the node's description, and makes the node
    * learn its neighbours' names for its operator.
    */
-  public void setHost(Function<Health, NodeInfo.Vitals> vitals) {
-    members().setHost(vitals);
+  public void setHost(Function<Health, NodeInfo.Vitals> vitals, SecondRingRisk risk) {
+    members().setHost(vitals, risk);
   }
 
   @Override

@@ -28,6 +28,7 @@ final class EventLog {
           "node-dead",
           "node-failed",
           "stop-at-risk",
+          "second-ring-risk",
           "id-not-assigned",
           "arc-unavailable",
           "arc-recovered",

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.node.NodeStack;
@@ -21,8 +22,8 @@ import java.util.OptionalLong;
  */
 record HostMonitor(ArcStorage storage, NodeSecurity security, NodeRuntime runtime) {
 
-  void attach(NodeStack stack) {
-    stack.setHost(this::vitals);
+  void attach(NodeStack stack, SecondRingRisk risk) {
+    stack.setHost(this::vitals, risk);
     if (storage instanceof SyncMetrics onDisk) {
       onDisk.onSync(runtime.syncTimer());
     }

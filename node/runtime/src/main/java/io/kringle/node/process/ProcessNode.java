@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.node.entry.SecondRingRisk;
 import akka.actor.typed.ActorRef;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Failure;
@@ -242,7 +243,7 @@ final class ProcessNode implements NodeInstance {
   private NodeStack assemble(World world, TcpTransport bound) {
     NodeStack made =
         new NodeStack(world, codec, bound.self(), layers(bound.self()), storage, remembered);
-    host.attach(made);
+    host.attach(made, new SecondRingRisk(world, config));
     ProvisionalRing choosing = new ProvisionalRing(made, config, memory, this::retire);
     made.ring().listen(choosing);
     made.ring().listen(new PeerRecorder(bound));

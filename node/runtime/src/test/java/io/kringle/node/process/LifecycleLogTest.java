@@ -75,6 +75,19 @@ final class LifecycleLogTest {
   }
 
   @Test
+  void founderWithoutSeedsAndDataIsWarnedWhenASecondMemberJoins() {
+    try (Kringle first = Kringle.builder().startAndWait()) {
+      assertThat(first.health().await().warnings()).noneMatch(line -> line.contains("second-ring"));
+      try (Kringle second = Kringle.builder().seeds(first.endpoint()).startAndWait()) {
+        assertThat(first.health().await().warnings())
+            .anyMatch(line -> line.contains("no seeds") && line.endsWith("[second-ring-risk]"));
+        assertThat(second.health().await().warnings()).noneMatch(line -> line.contains("second-ring"));
+        assertThat(lines).anyMatch(line -> line.startsWith("WARN second-ring-risk"));
+      }
+    }
+  }
+
+  @Test
   void aNodeThatCannotJoinLogsTheReason() {
     assertThatThrownBy(
             () ->
