@@ -20,7 +20,7 @@ def run(ring):
 
     ring.within(60, lambda: 'arcs are unavailable' in status(), 'status names the unavailable arcs')
     check('cannot verify the token' in ring.kringle('get', 'kept', at, expect=(5,)), 'the token permits more than a recovery')
-    arcs = re.findall(r'^([0-9a-f]{16})\b', ring.kringle('arc', 'list', at), re.MULTILINE)
+    arcs = re.findall(r'^ *([0-9a-f]{16})\b', ring.kringle('arc', 'list', at), re.MULTILINE)
     check(arcs, 'arc list shows no arc')
     ring.kringle('arc', 'recover', arcs[0], at, expect=(2,))
     for arc in arcs:

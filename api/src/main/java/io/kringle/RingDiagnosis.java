@@ -1,7 +1,5 @@
 package io.kringle;
 
-import java.util.stream.Stream;
-import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,8 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives the health of a ring from the reports of its members. */
 final class RingDiagnosis {
@@ -124,10 +124,13 @@ final class RingDiagnosis {
     String values =
         nodesByValue.entrySet().stream()
             .limit(MAX_NAMES)
-            .map(each -> each.getKey() + " on " + abbreviate(each.getValue().stream().sorted().toList()))
+            .map(
+                each ->
+                    each.getKey() + " on " + abbreviate(each.getValue().stream().sorted().toList()))
             .collect(Collectors.joining("; "));
     return Finding.SETTINGS_DIFFER.tag(
-        "kringle.%s must be the same on all members, but is %s: correct it, and restart one node at a time".formatted(setting, values));
+        "kringle.%s must be the same on all members, but is %s: correct it, and restart one node at a time"
+            .formatted(setting, values));
   }
 
   private List<String> warnings() {

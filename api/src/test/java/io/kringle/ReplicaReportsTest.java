@@ -25,7 +25,8 @@ class ReplicaReportsTest {
             new Health(true, true, List.of(), List.of(), List.of(), List.of()),
             OptionalLong.empty(),
             OptionalLong.empty(),
-            Optional.empty()), Map.of());
+            Optional.empty()),
+        Map.of());
   }
 
   private static NodeInfo.Replica arc(

@@ -47,7 +47,8 @@ class RingDiagnosisTest {
         List.of(),
         arcs,
         Map.of(),
-        new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()), Map.of());
+        new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
+        Map.of());
   }
 
   private static RingHealth healthWith(NodeInfo third) {

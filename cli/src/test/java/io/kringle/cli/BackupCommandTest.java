@@ -3,17 +3,15 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.cli.backup.RestoreCommand;
-import picocli.CommandLine.Model.CommandSpec;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.util.Map;
 import io.kringle.Kringle;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
+import io.kringle.cli.backup.RestoreCommand;
 import io.kringle.cli.support.Exit;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,10 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Copies data between two real nodes with the commands. */
 @Isolated("it captures the output of commands")
@@ -92,7 +92,15 @@ final class BackupCommandTest {
 
       run(Exit.FAILED, original, "restore", name);
       assertThat(err.toString()).contains("the ring is not empty");
-      assertThat(run(Exit.DONE, original, "restore", name, "--merge-prefix", "gr", "--accept-data-loss"))
+      assertThat(
+              run(
+                  Exit.DONE,
+                  original,
+                  "restore",
+                  name,
+                  "--merge-prefix",
+                  "gr",
+                  "--accept-data-loss"))
           .isEqualToIgnoringNewLines("merged 1 record");
     }
     byte[] before = Files.readAllBytes(file);

@@ -62,7 +62,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-data-loss",
-      description = "Merge without asking, although a merge can split transactions and entities. Required without a terminal.")
+      description =
+          "Merge without asking, although a merge can split transactions and entities. Required"
+              + " without a terminal.")
   private boolean acceptDataLoss;
 
   @Option(

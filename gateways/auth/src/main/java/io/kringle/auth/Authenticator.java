@@ -93,8 +93,8 @@ public final class Authenticator {
   }
 
   /**
-   * Authenticates a token for a step of a recovery. If the ring cannot look it up, this also accepts
-   * the admin token from {@code kringle init}, unless this node has seen it revoked.
+   * Authenticates a token for a step of a recovery. If the ring cannot look it up, this also
+   * accepts the admin token from {@code kringle init}, unless this node has seen it revoked.
    */
   public CompletionStage<Verdict> authenticateForRecovery(String text, InetAddress from) {
     Optional<Claim> claim = Claim.ofToken(text);
@@ -103,7 +103,10 @@ public final class Authenticator {
             failure ->
                 claim
                     .flatMap(tokens.get()::forRecovery)
-                    .map(known -> CompletableFuture.<Verdict>completedFuture(new Verdict.Accepted(known.grant())))
+                    .map(
+                        known ->
+                            CompletableFuture.<Verdict>completedFuture(
+                                new Verdict.Accepted(known.grant())))
                     .orElseGet(() -> CompletableFuture.failedFuture(failure)));
   }
 

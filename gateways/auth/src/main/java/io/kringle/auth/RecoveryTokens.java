@@ -2,8 +2,6 @@ package io.kringle.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.StandardOpenOption;
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
@@ -12,10 +10,12 @@ import io.kringle.common.io.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -88,13 +88,16 @@ final class RecoveryTokens {
     return kept.stream().filter(token -> token.grant().id().equals(id)).findFirst();
   }
 
-  /** Drops a token that this node has revoked, and completes when other members have had time to. */
+  /**
+   * Drops a token that this node has revoked, and completes when other members have had time to.
+   */
   CompletionStage<Void> revoked(String id) {
     if (find(id).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     forget(id);
-    return CompletableFuture.runAsync(this::save, CompletableFuture.delayedExecutor(2 * INTERVAL_NANOS, TimeUnit.NANOSECONDS));
+    return CompletableFuture.runAsync(
+        this::save, CompletableFuture.delayedExecutor(2 * INTERVAL_NANOS, TimeUnit.NANOSECONDS));
   }
 
   private void forget(String id) {
@@ -130,7 +133,8 @@ final class RecoveryTokens {
         .scan(Optional.empty(), Tokens.KEY_PREFIX + InitialTokens.ID_PREFIX, MAX_SEARCHED)
         .thenAccept(
             page -> {
-              kept.addAll(admins(page.entries().stream().flatMap(each -> Tokens.parse(each).stream())));
+              kept.addAll(
+                  admins(page.entries().stream().flatMap(each -> Tokens.parse(each).stream())));
               isKnown = true;
             });
   }
@@ -167,7 +171,12 @@ final class RecoveryTokens {
       try {
         if (now.isEmpty() && Files.exists(file.get())) {
           // Needs no free space, unlike a replacement.
-          Files.write(file.get(), new byte[0], StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC, StandardOpenOption.WRITE);
+          Files.write(
+              file.get(),
+              new byte[0],
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.SYNC,
+              StandardOpenOption.WRITE);
         } else {
           AtomicFile.write(file.get(), new InitialTokens(now).text().getBytes(UTF_8));
         }

@@ -48,14 +48,13 @@ public final class Tokens {
 
   /** Returns the instance that all front ends of a node share. */
   public static Tokens of(FrontendContext context) {
-    return context.shared(
-        Tokens.class, () -> in(context.data(), context.node().store().onLoop()));
+    return context.shared(Tokens.class, () -> in(context.data(), context.node().store().onLoop()));
   }
 
   static Tokens in(Optional<Path> data, KringleStore store) {
     try {
       InitialTokens initial = data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
- return new Tokens(store, initial, RecoveryTokens.in(data, store, initial));
+      return new Tokens(store, initial, RecoveryTokens.in(data, store, initial));
     } catch (IOException unusable) {
       throw new IllegalArgumentException(
           "cannot read the initial tokens: " + unusable.getMessage(), unusable);
@@ -158,7 +157,9 @@ public final class Tokens {
   }
 
   private Optional<IssuedToken> unstored(String id) {
-    return recovery.find(id).or(() -> initial.find(id).filter(token -> !RecoveryTokens.isAdmin(token)));
+    return recovery
+        .find(id)
+        .or(() -> initial.find(id).filter(token -> !RecoveryTokens.isAdmin(token)));
   }
 
   /** A record that names another id permits nothing, since that id would not revoke it. */

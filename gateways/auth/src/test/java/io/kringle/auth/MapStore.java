@@ -1,6 +1,5 @@
 package io.kringle.auth;
 
-import java.nio.charset.StandardCharsets;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
@@ -9,6 +8,7 @@ import io.kringle.WriteResult;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,7 +27,9 @@ final class MapStore {
   }
 
   static KringleStore failing(Throwable cause) {
-    return proxy(KringleStore.class, (self, method, arguments) -> future(CompletableFuture.failedFuture(cause)));
+    return proxy(
+        KringleStore.class,
+        (self, method, arguments) -> future(CompletableFuture.failedFuture(cause)));
   }
 
   private static Object respond(
@@ -35,7 +37,10 @@ final class MapStore {
     return switch (method.getName()) {
       case "get" -> entry(records, (String) arguments[0]);
       case "put" -> {
-        byte[] value = arguments[1] instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : (byte[]) arguments[1];
+        byte[] value =
+            arguments[1] instanceof String text
+                ? text.getBytes(StandardCharsets.UTF_8)
+                : (byte[]) arguments[1];
         boolean created = records.put((String) arguments[0], value) == null;
         yield new WriteResult(true, 1, true, created);
       }

@@ -59,7 +59,10 @@ final class RecoveryTokensTest {
   }
 
   private static boolean isAccepted(CompletionStage<Verdict> verdict) {
-    return verdict.handle((got, failure) -> got instanceof Verdict.Accepted).toCompletableFuture().join();
+    return verdict
+        .handle((got, failure) -> got instanceof Verdict.Accepted)
+        .toCompletableFuture()
+        .join();
   }
 
   private static void refresh(Tokens node) {
@@ -87,7 +90,8 @@ final class RecoveryTokensTest {
   }
 
   @Test
-  void revocationAtAnotherNodeOutlastsOutageLostRangeAndReturnOfTheInitialFile() throws IOException {
+  void revocationAtAnotherNodeOutlastsOutageLostRangeAndReturnOfTheInitialFile()
+      throws IOException {
     Tokens node = startFounder();
     new Tokens(ring).revoke(id).toCompletableFuture().join();
     refresh(node);
@@ -96,7 +100,9 @@ final class RecoveryTokensTest {
     Files.writeString(data.resolve(InitialTokens.FILE), initial.text());
 
     assertThat(records).isEmpty();
-    assertThat(isAccepted(new Authenticator(node, Optional.empty()).authenticate(admin.text(), FROM))).isFalse();
+    assertThat(
+            isAccepted(new Authenticator(node, Optional.empty()).authenticate(admin.text(), FROM)))
+        .isFalse();
     assertThat(isAccepted(restartInOutage().authenticateForRecovery(admin.text(), FROM))).isFalse();
   }
 

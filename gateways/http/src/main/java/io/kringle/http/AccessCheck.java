@@ -2,12 +2,11 @@ package io.kringle.http;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
-import io.kringle.http.model.AdminPaths;
-import java.util.Set;
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.access.Grant;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -17,6 +16,7 @@ import io.kringle.http.server.Permit;
 import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -32,7 +32,13 @@ final class AccessCheck {
 
   /** What an operator needs before the arc that stores the operator's token works again. */
   private static final Set<String> RECOVERY_PATHS =
-      Set.of(AdminPaths.NODE, AdminPaths.NODES, AdminPaths.CLIENTS, AdminPaths.BACKUP, AdminPaths.ARC_RECOVERY, AdminPaths.GAP_RECOVERY);
+      Set.of(
+          AdminPaths.NODE,
+          AdminPaths.NODES,
+          AdminPaths.CLIENTS,
+          AdminPaths.BACKUP,
+          AdminPaths.ARC_RECOVERY,
+          AdminPaths.GAP_RECOVERY);
 
   private final Optional<Authenticator> authenticator;
   private final AuthFailureLog failures;
@@ -58,7 +64,8 @@ final class AccessCheck {
       Grant caller = authenticator.isEmpty() ? Grant.OPEN : Grant.NOTHING;
       return enter(route, request.withCaller(caller), handler);
     }
-    CompletableFuture<Grant> caller = caller(authenticator.get(), route, request).toCompletableFuture();
+    CompletableFuture<Grant> caller =
+        caller(authenticator.get(), route, request).toCompletableFuture();
     if (caller.isDone()) {
       return caller.thenCompose(known -> enterWithToken(route, request.withCaller(known), handler));
     }
@@ -91,21 +98,20 @@ final class AccessCheck {
         RECOVERY_PATHS.contains(route.path().toString())
             ? authenticator.authenticateForRecovery(token, request.from())
             : authenticator.authenticate(token, request.from());
-    return checked
-        .handle(
-            (verdict, failure) -> {
-              if (failure != null) {
-                throw new ProblemException(
-                    503,
-                    "cannot verify the token, because the nodes that store it are unavailable;"
-                        + " retry later, or use this node's own token, from the file admin-token in"
-                        + " its data directory");
-              }
-              verdict
-                  .failure()
-                  .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
-              return granted(verdict);
-            });
+    return checked.handle(
+        (verdict, failure) -> {
+          if (failure != null) {
+            throw new ProblemException(
+                503,
+                "cannot verify the token, because the nodes that store it are unavailable;"
+                    + " retry later, or use this node's own token, from the file admin-token in"
+                    + " its data directory");
+          }
+          verdict
+              .failure()
+              .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
+          return granted(verdict);
+        });
   }
 
   private static Grant granted(Verdict verdict) {

@@ -1,10 +1,10 @@
 package io.kringle.node;
 
-import io.kringle.node.config.SharedSettings;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.clients.ClientMessage;
+import io.kringle.node.config.SharedSettings;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;

@@ -1,9 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.node.entry.SecondRingRisk;
-import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.ReplicaCounts;
-import io.kringle.node.config.SharedSettings;
 import io.kringle.ClientList;
 import io.kringle.Finding;
 import io.kringle.Health;
@@ -18,12 +14,16 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.clients.Clients;
 import io.kringle.node.config.Release;
+import io.kringle.node.config.SharedSettings;
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.ReplicaCounts;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -130,7 +130,11 @@ final class MembersLayer implements Layer, RingListener {
   private NodeMessage.MemberReply reply() {
     LeafSet leaves = leaves();
     return new NodeMessage.MemberReply(
-        leaves.self(), profile(), leaves.clockwise(), leaves.counterClockwise(), replicas.map(ReplicaCounts::own).orElse(0));
+        leaves.self(),
+        profile(),
+        leaves.clockwise(),
+        leaves.counterClockwise(),
+        replicas.map(ReplicaCounts::own).orElse(0));
   }
 
   private NodeMessage.Profile profile() {
@@ -232,7 +236,7 @@ final class MembersLayer implements Layer, RingListener {
                 if (result instanceof Result.Ok<Message> ok
                     && ok.value() instanceof NodeMessage.MemberReply reply) {
                   lastSeen.putNewest(leaf.id(), reply.profile().toMember(leaf));
- replicas.ifPresent(counts -> counts.learn(leaf, reply.replicas()));
+                  replicas.ifPresent(counts -> counts.learn(leaf, reply.replicas()));
                 }
               });
     }

@@ -2,11 +2,11 @@ package io.kringle.node;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.kringle.node.config.SharedSettings;
 import io.kringle.ArcRecovery;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.node.NodeMessage.Resources;
+import io.kringle.node.config.SharedSettings;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Peer;
@@ -32,7 +32,7 @@ final class NodeInfos {
         node.resources().stream()
             .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)),
         of(node.vitals()),
- new SharedSettings(node.settings()).values());
+        new SharedSettings(node.settings()).values());
   }
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {

@@ -1,7 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.node.config.SharedSettings;
-import io.kringle.ring.Added;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
@@ -9,10 +7,12 @@ import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.config.Release;
+import io.kringle.node.config.SharedSettings;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -77,7 +77,12 @@ sealed interface NodeMessage extends Message {
   record MemberQuery() implements NodeMessage {}
 
   /** A node's profile, its leaves on each side, and its setting {@code replicas}; 0 if unknown. */
-  record MemberReply(Peer self, Profile profile, List<Peer> clockwise, List<Peer> counterClockwise, @Added int replicas)
+  record MemberReply(
+      Peer self,
+      Profile profile,
+      List<Peer> clockwise,
+      List<Peer> counterClockwise,
+      @Added int replicas)
       implements NodeMessage {
     public MemberReply {
       clockwise = List.copyOf(Ranges.atMost("clockwise", MAX_PEERS, clockwise));
@@ -193,7 +198,7 @@ sealed interface NodeMessage extends Message {
               .toList(),
           vitals,
           reserved,
- settings.changed());
+          settings.changed());
     }
   }
 

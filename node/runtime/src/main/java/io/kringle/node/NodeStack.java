@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.Health;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
@@ -14,6 +13,7 @@ import io.kringle.common.access.Role;
 import io.kringle.node.clients.RecentCredentials;
 import io.kringle.node.config.Release;
 import io.kringle.node.config.StackConfig;
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.health.MemberHealth;
 import io.kringle.node.health.UnreachableMembers;

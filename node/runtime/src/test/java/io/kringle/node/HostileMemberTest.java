@@ -147,6 +147,8 @@ class HostileMemberTest {
         .isThrownBy(() -> new Profile("a", Collections.nCopies(33, "tag"), "1", State.UP, ""));
     assertThatIllegalArgumentException()
         .isThrownBy(
-            () -> new MemberReply(PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of(), 0));
+            () ->
+                new MemberReply(
+                    PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of(), 0));
   }
 }

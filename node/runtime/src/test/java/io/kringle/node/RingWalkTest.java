@@ -70,7 +70,8 @@ final class RingWalkTest {
             stopped,
             node.resources(),
             node.vitals(),
-            node.reserved(), node.settings());
+            node.reserved(),
+            node.settings());
     CompletableFuture<MemberList> list = new CompletableFuture<>();
     NodeStack stack = ring.stack(0);
     new RingWalk(

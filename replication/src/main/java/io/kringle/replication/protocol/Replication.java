@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import io.kringle.replication.ReplicaCounts;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
@@ -11,6 +10,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.ReplicaCounts;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SuspendedCollections;

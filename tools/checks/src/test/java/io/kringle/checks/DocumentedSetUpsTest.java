@@ -22,10 +22,14 @@ final class DocumentedSetUpsTest {
           "(?i)(?<!flood-|grpc[._])(seeds|listen|advertise)[\\s=:(\\[\",]+(value: \")?"
               + "(?!127\\.|localhost)([\\w.$()-]+:\\d{4}|\\{\\{)");
 
-  private static final Pattern CLIENT = Pattern.compile("(?i)--client|\\.client\\(\\)|client\\W+(value\\W+)?true");
-  private static final Pattern QUORUM = Pattern.compile("(?i)expect[\\s=:(\",]+(value: \")?([2-9]|\\{\\{)");
-  private static final Pattern ALONE = Pattern.compile("(?i)may.?start.?ring[\\s=:(\",]+(value: \")?true|none on the first");
-  private static final Pattern FOUNDER_WITH_DATA = Pattern.compile("kringle node (?!.*--seeds).*--data");
+  private static final Pattern CLIENT =
+      Pattern.compile("(?i)--client|\\.client\\(\\)|client\\W+(value\\W+)?true");
+  private static final Pattern QUORUM =
+      Pattern.compile("(?i)expect[\\s=:(\",]+(value: \")?([2-9]|\\{\\{)");
+  private static final Pattern ALONE =
+      Pattern.compile("(?i)may.?start.?ring[\\s=:(\",]+(value: \")?true|none on the first");
+  private static final Pattern FOUNDER_WITH_DATA =
+      Pattern.compile("kringle node (?!.*--seeds).*--data");
 
   /** Returns the sections of the guides, and the samples and deployment files as a whole. */
   private static List<String> setUps() throws IOException {
@@ -34,7 +38,8 @@ final class DocumentedSetUpsTest {
       try (Stream<Path> files = Files.walk(ROOT.resolve(start))) {
         for (Path file : files.filter(DocumentedSetUpsTest::isShown).toList()) {
           String text = Files.readString(file);
-          Stream.of(file.toString().endsWith(".md") ? text.split("\n(?=##+ )") : new String[] {text})
+          Stream.of(
+                  file.toString().endsWith(".md") ? text.split("\n(?=##+ )") : new String[] {text})
               .forEach(part -> all.add(ROOT.relativize(file) + ": " + part));
         }
       }
@@ -44,16 +49,19 @@ final class DocumentedSetUpsTest {
 
   private static boolean isShown(Path file) {
     String path = ROOT.relativize(file).toString();
-    return path.matches(".*\\.(md|java|ya?ml|conf|properties|service)") && !path.matches(".*/(internals|target|test)/.*");
+    return path.matches(".*\\.(md|java|ya?ml|conf|properties|service)")
+        && !path.matches(".*/(internals|target|test)/.*");
   }
 
   private static boolean showsRemoteMember(String text) {
-    return Stream.of(text.split("\n\n")).anyMatch(part -> REMOTE.matcher(part).find() && !CLIENT.matcher(part).find());
+    return Stream.of(text.split("\n\n"))
+        .anyMatch(part -> REMOTE.matcher(part).find() && !CLIENT.matcher(part).find());
   }
 
   /** A first node with a data directory is safe until it loses its disk, so it must get seeds. */
   private static boolean hasOneFounding(String text) {
-    return QUORUM.matcher(text).find() || (FOUNDER_WITH_DATA.matcher(text).find() && text.contains("#two-rings)"));
+    return QUORUM.matcher(text).find()
+        || (FOUNDER_WITH_DATA.matcher(text).find() && text.contains("#two-rings)"));
   }
 
   private static String title(String text) {
@@ -62,16 +70,24 @@ final class DocumentedSetUpsTest {
 
   @Test
   void membersOnSeveralMachinesFoundTheirRingOnce() throws IOException {
-    List<String> remote = setUps().stream().filter(DocumentedSetUpsTest::showsRemoteMember).toList();
+    List<String> remote =
+        setUps().stream().filter(DocumentedSetUpsTest::showsRemoteMember).toList();
 
     assertThat(remote)
         .map(text -> text.substring(0, text.indexOf(':')))
-        .contains("README.md", "docs/security.md", "tools/dist/src/main/dist/deploy/kubernetes.yaml", "tools/dist/src/main/dist/deploy/examples/embedded.yaml");
-    assertThat(remote.stream().filter(text -> !hasOneFounding(text)).map(DocumentedSetUpsTest::title)).isEmpty();
+        .contains(
+            "README.md",
+            "docs/security.md",
+            "tools/dist/src/main/dist/deploy/kubernetes.yaml",
+            "tools/dist/src/main/dist/deploy/examples/embedded.yaml");
+    assertThat(
+            remote.stream().filter(text -> !hasOneFounding(text)).map(DocumentedSetUpsTest::title))
+        .isEmpty();
   }
 
   @Test
   void noExampleTellsOneNodeToFoundByItself() throws IOException {
-    assertThat(setUps().stream().filter(ALONE.asPredicate()).map(DocumentedSetUpsTest::title)).isEmpty();
+    assertThat(setUps().stream().filter(ALONE.asPredicate()).map(DocumentedSetUpsTest::title))
+        .isEmpty();
   }
 }

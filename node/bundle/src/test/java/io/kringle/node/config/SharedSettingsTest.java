@@ -23,7 +23,8 @@ final class SharedSettingsTest {
   private static final Pattern MUST_AGREE = Pattern.compile("same values?\\b");
 
   /** Adds the settings whose comment, or that of an enclosing object, asks for the same value. */
-  private static void collect(ConfigObject group, String path, boolean isAsked, List<String> found) {
+  private static void collect(
+      ConfigObject group, String path, boolean isAsked, List<String> found) {
     group.forEach(
         (key, value) -> {
           String comment = String.join("", value.origin().comments());
@@ -45,9 +46,12 @@ final class SharedSettingsTest {
     List<String> asked = new ArrayList<>();
     collect(SettingsReader.REFERENCE.root(), "", false, asked);
 
-    assertThat(asked).contains("ring.heartbeat", "tasks.retention").isSubsetOf(SharedSettings.NAMES);
+    assertThat(asked)
+        .contains("ring.heartbeat", "tasks.retention")
+        .isSubsetOf(SharedSettings.NAMES);
     assertThat(new SharedSettings(List.of()).values()).containsOnlyKeys(SharedSettings.NAMES);
-    assertThat(Files.readString(Checkout.root().resolve("docs/configuration.md")).replace('\n', ' '))
+    assertThat(
+            Files.readString(Checkout.root().resolve("docs/configuration.md")).replace('\n', ' '))
         .contains("`" + String.join("`, `", SharedSettings.NAMES) + "`.");
   }
 
@@ -73,7 +77,10 @@ final class SharedSettingsTest {
 
       assertThat(ring.get(ring.node(odd).health(), LIMIT).problems()).isEmpty();
       assertThat(health(ring).isOk()).isTrue();
-      assertThat(health(ring).actions()).singleElement().asString().contains("kringle.replicas", "4 on odd");
+      assertThat(health(ring).actions())
+          .singleElement()
+          .asString()
+          .contains("kringle.replicas", "4 on odd");
 
       ring.get(ring.node(odd).leave(false, LIMIT), LIMIT.multipliedBy(2));
       ring.run(LIMIT);

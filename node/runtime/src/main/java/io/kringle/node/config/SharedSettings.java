@@ -1,12 +1,12 @@
 package io.kringle.node.config;
 
-import java.util.regex.Pattern;
 import com.typesafe.config.Config;
 import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,14 +18,32 @@ import java.util.stream.Stream;
  */
 public record SharedSettings(List<String> changed) {
   private static final List<String> NUMBERS =
-      List.of("replicas", "ring.leaf-set-size", "sagas.max-retained", "sagas.max-unfinished", "security.id-work", "tasks.max-retained");
+      List.of(
+          "replicas",
+          "ring.leaf-set-size",
+          "sagas.max-retained",
+          "sagas.max-unfinished",
+          "security.id-work",
+          "tasks.max-retained");
   private static final List<String> SIZES = List.of("store.max-value");
   private static final List<String> TIMES =
-      List.of("blobs.repair-delay", "leases.recovery-delay", "peers.channel-timeout", "replication.merge-after", "replication.replace-after",
-          "replication.tombstone-age", "ring.heartbeat", "sagas.retention", "tasks.backoff.initial", "tasks.backoff.max", "tasks.retention", "tasks.worker-lease");
+      List.of(
+          "blobs.repair-delay",
+          "leases.recovery-delay",
+          "peers.channel-timeout",
+          "replication.merge-after",
+          "replication.replace-after",
+          "replication.tombstone-age",
+          "ring.heartbeat",
+          "sagas.retention",
+          "tasks.backoff.initial",
+          "tasks.backoff.max",
+          "tasks.retention",
+          "tasks.worker-lease");
 
   /** The names of the settings, also those of features that are not installed. */
-  public static final List<String> NAMES = Stream.of(NUMBERS, SIZES, TIMES).flatMap(List::stream).sorted().toList();
+  public static final List<String> NAMES =
+      Stream.of(NUMBERS, SIZES, TIMES).flatMap(List::stream).sorted().toList();
 
   private static final Pattern VALUE = Pattern.compile("[0-9]{1,19}(s|ms|B)?");
   private static final Map<String, String> DEFAULTS = valuesIn(SettingsReader.REFERENCE);
@@ -43,7 +61,9 @@ public record SharedSettings(List<String> changed) {
             .toList());
   }
 
-  /** Returns all values by name. It ignores what is malformed or unknown, as from a later release. */
+  /**
+   * Returns all values by name. It ignores what is malformed or unknown, as from a later release.
+   */
   public Map<String, String> values() {
     Map<String, String> values = new TreeMap<>(DEFAULTS);
     for (String each : changed) {

@@ -1,8 +1,8 @@
 package io.kringle.node.entry;
 
-import io.kringle.node.spi.HealthReport;
 import io.kringle.Finding;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Event;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -14,7 +14,9 @@ import java.util.Optional;
  * member forgets its ring when it ends, and needs no other node to found one. Used in steps.
  */
 public final class SecondRingRisk implements RingListener {
-  private static final String REMEDY = "set kringle.data, or give all nodes the same kringle.seeds and a kringle.expect of most of them";
+  private static final String REMEDY =
+      "set kringle.data, or give all nodes the same kringle.seeds and a kringle.expect of most of"
+          + " them";
 
   private final World world;
   private final Optional<String> cause;
@@ -22,7 +24,8 @@ public final class SecondRingRisk implements RingListener {
 
   public SecondRingRisk(World world, NodeConfig config) {
     this.world = world;
-    cause = config.client() || config.data().isPresent() ? Optional.empty() : whyItFoundsAlone(config);
+    cause =
+        config.client() || config.data().isPresent() ? Optional.empty() : whyItFoundsAlone(config);
   }
 
   /** Mirrors the cases of {@link RingEntry#enter}. */
@@ -54,8 +57,8 @@ public final class SecondRingRisk implements RingListener {
         .filter(any -> hasPeer)
         .map(
             setting ->
-                    ("this node has %s and no data directory, so if it restarts while it is cut off,"
-                            + " it founds a second ring, whose writes are lost: %s")
-                        .formatted(setting, REMEDY));
+                ("this node has %s and no data directory, so if it restarts while it is cut off,"
+                        + " it founds a second ring, whose writes are lost: %s")
+                    .formatted(setting, REMEDY));
   }
 }

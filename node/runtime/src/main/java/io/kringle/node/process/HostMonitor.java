@@ -1,9 +1,9 @@
 package io.kringle.node.process;
 
-import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.node.NodeStack;
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.health.HealthCheck;
 import io.kringle.node.spi.HealthReport;

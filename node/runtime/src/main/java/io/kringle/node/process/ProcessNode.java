@@ -1,6 +1,5 @@
 package io.kringle.node.process;
 
-import io.kringle.node.entry.SecondRingRisk;
 import akka.actor.typed.ActorRef;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Failure;
@@ -11,6 +10,7 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.entry.RingEntry;
 import io.kringle.node.entry.RingMemory;
+import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;

@@ -81,7 +81,8 @@ final class LifecycleLogTest {
       try (Kringle second = Kringle.builder().seeds(first.endpoint()).startAndWait()) {
         assertThat(first.health().await().warnings())
             .anyMatch(line -> line.contains("no seeds") && line.endsWith("[second-ring-risk]"));
-        assertThat(second.health().await().warnings()).noneMatch(line -> line.contains("second-ring"));
+        assertThat(second.health().await().warnings())
+            .noneMatch(line -> line.contains("second-ring"));
         assertThat(lines).anyMatch(line -> line.startsWith("WARN second-ring-risk"));
       }
     }

@@ -19,8 +19,8 @@ import java.util.List;
  */
 public final class InitialReplicas {
   /**
-   * How long the node waits while it receives nothing. A leader with unknown settings may never offer
-   * a replica, and an arc without a majority cannot.
+   * How long the node waits while it receives nothing. A leader with unknown settings may never
+   * offer a replica, and an arc without a majority cannot.
    */
   private static final long IDLE_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 

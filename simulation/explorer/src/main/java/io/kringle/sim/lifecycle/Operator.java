@@ -34,6 +34,11 @@ final class Operator {
   private final Traffic traffic;
   private final UnplannedFaults faults;
 
+  /**
+   * The highest setting {@code replicas} of any member. With fewer nodes, status awaits the lost.
+   */
+  int replicas = REPLICAS;
+
   Operator(
       LifecycleContext context,
       Fleet fleet,
@@ -117,7 +122,7 @@ final class Operator {
     destroy(machine);
     List<SimulatedMachine> others =
         fleet.members().stream().filter(other -> other != machine).toList();
-    if (others.size() >= REPLICAS && random.chance(0.5)) {
+    if (others.size() >= replicas && random.chance(0.5)) {
       awaitStatus();
     } else {
       terminal.sleep(random.between(MIN_ABSENCE, MAX_ABSENCE));

@@ -1,11 +1,11 @@
 package io.kringle.sim.lifecycle;
 
-import java.util.function.Predicate;
 import io.kringle.Finding;
 import io.kringle.MemberList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Carries out {@link Procedure#CHANGE_REPLICAS}, and checks what {@code status} says meanwhile. */
 record ReplicaChange(
@@ -16,12 +16,15 @@ record ReplicaChange(
       operator.awaitReady(operator.add());
     }
     operator.awaitOk();
+    operator.replicas = higher;
     changeTo(higher);
     changeTo(Operator.REPLICAS);
+    operator.replicas = Operator.REPLICAS;
   }
 
   private void changeTo(int replicas) {
-    List<SimulatedMachine> machines = context.random().some(fleet.members(), fleet.members().size());
+    List<SimulatedMachine> machines =
+        context.random().some(fleet.members(), fleet.members().size());
     for (SimulatedMachine machine : machines) {
       operator.stop(machine);
       terminal.note("set replicas = %d on %s".formatted(replicas, machine));
@@ -29,19 +32,27 @@ record ReplicaChange(
       operator.start(machine);
       operator.awaitReady(machine);
       boolean isMixed = machine != machines.get(machines.size() - 1);
-      await("status to say whether the settings differ", ring -> ring.health().isOk() && differs(ring) == isMixed);
+      await(
+          "status to say whether the settings differ",
+          ring -> ring.health().isOk() && differs(ring) == isMixed);
       operator.awaitOk();
     }
     await(
         "all arcs to have " + replicas + " replicas",
-        ring -> ring.health().isOk() && ring.arcs().stream().allMatch(arc -> arc.members().size() == replicas));
+        ring ->
+            ring.health().isOk()
+                && ring.arcs().stream().allMatch(arc -> arc.members().size() == replicas));
   }
 
   private static boolean differs(MemberList ring) {
-    return ring.health().actions().stream().map(Finding::of).anyMatch(Optional.of(Finding.SETTINGS_DIFFER)::equals);
+    return ring.health().actions().stream()
+        .map(Finding::of)
+        .anyMatch(Optional.of(Finding.SETTINGS_DIFFER)::equals);
   }
 
   private void await(String what, Predicate<MemberList> condition) {
-    var unused = terminal.retry(what, () -> terminal.askAny(node -> node.members().list()).filter(condition));
+    var unused =
+        terminal.retry(
+            what, () -> terminal.askAny(node -> node.members().list()).filter(condition));
   }
 }
