@@ -22,8 +22,8 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.replication.ReplicaCounts;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -70,7 +70,7 @@ final class MembersLayer implements Layer, RingListener {
       health ->
           new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
   private Consumer<State> stateListener = changed -> {};
-  private Optional<ReplicaCounts> replicas = Optional.empty();
+  private Optional<Replication> replication = Optional.empty();
   private Optional<SecondRingRisk> secondRing = Optional.empty();
   private Optional<MemberMonitor> monitor = Optional.empty();
 
@@ -99,10 +99,10 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Registers the handlers that need the whole stack. */
-  void serve(ProtocolStack stack, ReplicaCounts counts) {
-    replicas = Optional.of(counts);
+  void serve(ProtocolStack stack, Replication local) {
+    replication = Optional.of(local);
     // The response has the leaf's number of replicas, which may then differ from this node's.
-    isLearningNames |= counts.own() != ReplicationConfig.DEFAULT.replicas();
+    isLearningNames |= local.replicas() != ReplicationConfig.DEFAULT.replicas();
     Routing routing = context.routing();
     routing.onDeliver(
         NodeMessage.DescribeNode.class,
@@ -134,7 +134,7 @@ final class MembersLayer implements Layer, RingListener {
         profile(),
         leaves.clockwise(),
         leaves.counterClockwise(),
-        replicas.map(ReplicaCounts::own).orElse(0));
+        replication.map(Replication::replicas).orElse(0));
   }
 
   private NodeMessage.Profile profile() {
@@ -236,7 +236,7 @@ final class MembersLayer implements Layer, RingListener {
                 if (result instanceof Result.Ok<Message> ok
                     && ok.value() instanceof NodeMessage.MemberReply reply) {
                   lastSeen.putNewest(leaf.id(), reply.profile().toMember(leaf));
-                  replicas.ifPresent(counts -> counts.learn(leaf, reply.replicas()));
+                  replication.ifPresent(local -> local.learnReplicas(leaf, reply.replicas()));
                 }
               });
     }

@@ -185,7 +185,7 @@ public final class NodeStack implements ProtocolStack {
       lifecycle = new ClientLifecycle(ring, replication, layers, members()::enter);
       health = new HealthCheck(ring, replication);
     }
-    members().serve(this, replication.replicaCounts());
+    members().serve(this, replication);
     TokenLookup.serve(this);
     network.links().prefer(this::pinnedPeers, router::contacts);
   }

@@ -4,7 +4,6 @@ import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Records;
-import io.kringle.replication.ReplicaCounts;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;

@@ -10,7 +10,6 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
-import io.kringle.replication.ReplicaCounts;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SuspendedCollections;
@@ -299,8 +298,14 @@ public final class Replication {
     return initialReplicas.isComplete();
   }
 
-  public ReplicaCounts replicaCounts() {
-    return node.replicaCounts;
+  /** Returns the setting {@code replicas}. */
+  public int replicas() {
+    return node.config.replicas();
+  }
+
+  /** Notes the setting {@code replicas} of a leaf. */
+  public void learnReplicas(Peer leaf, int replicas) {
+    node.replicaCounts.learn(leaf, replicas);
   }
 
   /** Whether no local replica has any data, in its storage or in its log. */

@@ -1,6 +1,7 @@
-package io.kringle.replication;
+package io.kringle.replication.internal;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -18,10 +19,6 @@ public final class ReplicaCounts {
 
   public ReplicaCounts(int own) {
     this.own = own;
-  }
-
-  public int own() {
-    return own;
   }
 
   /** Notes the setting of a leaf, unless it is out of range. */
