@@ -144,6 +144,8 @@ public final class LifecycleRun {
           case RESTORE -> backups::restore;
           case CHANGE_REPLICAS -> new ReplicaChange(context, fleet, terminal, operator)::run;
           case MERGE -> backups::merge;
+          case FULL_DISKS -> new DiskAccidents(context, fleet, terminal, operator)::fullDisks;
+          case SLOW_DISK -> new DiskAccidents(context, fleet, terminal, operator)::slowDisk;
         };
     steps.run();
     context.count(COMPLETED);

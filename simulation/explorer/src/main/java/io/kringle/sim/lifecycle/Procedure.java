@@ -28,7 +28,11 @@ enum Procedure {
   MERGE,
 
   /** Raises the number of replicas with a rolling restart, and lowers it again. */
-  CHANGE_REPLICAS;
+  CHANGE_REPLICAS,
+  /** Watches while some disks are completely full for a moment. */
+  FULL_DISKS,
+  /** Watches while the disk of one node is slow. */
+  SLOW_DISK;
 
   String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
