@@ -24,6 +24,7 @@ def write(ring, node, writer, stop, latencies):
         response = connection.getresponse()
         text = response.read().decode()
         if response.status >= 300:
+            report(f'a put has failed after {time.monotonic() - began:.1f} s')
             return text
         latencies.append(time.monotonic() - began)
     return None
@@ -51,6 +52,7 @@ def run(ring):
             await_true(lambda: len(latencies) > 10 * WRITERS, 'the nodes to warm up')
             latencies.clear()
             switch.touch()
+            report('the disk is slow')
             ring.within(10, lambda: not leads(), 'the node has handed over')
             ring.within(10, lambda: ring.findings('disk-slow', fast[0]), 'the status names the disk')
             for _ in range(SLOW_SECONDS):

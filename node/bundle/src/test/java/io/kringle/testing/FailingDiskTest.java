@@ -133,6 +133,18 @@ class FailingDiskTest {
   }
 
   @Test
+  void aSlowReplicaCatchesUpAndServesWhenAFastOneFails() {
+    ring.slowDisk(0, Duration.ofMillis(200));
+    write(8, 10);
+    ring.crash(1);
+    write(4, 10);
+
+    int before = acknowledged.size();
+    write(4, 5);
+    assertThat(acknowledged.size() - before).isGreaterThan(15);
+  }
+
+  @Test
   void theOwnersKeepTheLeadershipIfAllDisksAreSlow() {
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(200)));
     write(4, 20);

@@ -134,11 +134,17 @@ public final class Leadership {
    */
   public void pollSpace() {
     for (MemberProgress progress : members.others()) {
+      pace(progress);
       boolean isLimited = !progress.hasSpace || progress.pressure != WritePressure.NONE;
       if (isLimited && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
         replicator.sendEmpty(progress);
       }
     }
+  }
+
+  private void pace(MemberProgress progress) {
+    progress.isPaced = members.mayPace(progress) && !transfer.isInFlight();
+    progress.catchingUp |= progress.isPaced && progress.match > 0;
   }
 
   // Commitment.
@@ -257,6 +263,7 @@ public final class Leadership {
   }
 
   private void proceed(MemberProgress progress) {
+    pace(progress);
     advance();
     if (!over && replica.isAlive()) {
       if (replica.configuration().learns(progress.peer) || placement.isWaiting()) {

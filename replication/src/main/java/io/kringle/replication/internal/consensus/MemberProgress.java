@@ -64,6 +64,11 @@ public final class MemberProgress {
 
   WritePressure pressure = WritePressure.NONE;
 
+  /** Whether the member gets entries only now and then, because its disk is slow. */
+  boolean isPaced;
+
+  long entriesSentAt;
+
   /** Whether it can take part in a merge. */
   boolean mergeable;
 

@@ -121,6 +121,14 @@ public final class Quorum {
         && agree(progress -> progress.pressure.isBelow(limit) && !node.isGone(progress.peer));
   }
 
+  /** Whether a voter has a slow disk, and a majority that keeps up commits without it. */
+  boolean mayPace(MemberProgress member) {
+    return member.pressure == WritePressure.SLOW
+        && replica.configuration().votes(member.peer)
+        && replica.configurations.latestIndex() <= replica.commit()
+        && agree(other -> other.keepsUp() && other.match > 0 && node.stays(other.peer));
+  }
+
   /** Returns whether every other member accepts new data. */
   public boolean allHaveSpace() {
     return others().stream().allMatch(MemberProgress::hasSpace);

@@ -6,6 +6,7 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Entry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,6 +19,12 @@ final class Replicator {
   static final int MAX_HELD = 32;
 
   private static final int MAX_HELD_BYTES = 64 * 1024;
+
+  /**
+   * Each append costs a member writes that may block its event loop. At the usual rate, a slow disk
+   * would delay its replies until the ring declares it dead.
+   */
+  private static final long PACE_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -82,6 +89,7 @@ final class Replicator {
       List<Bytes> entries =
           slice.subList(0, (int) Math.min(slice.size(), last + 1 - progress.next));
       send(progress, entries);
+      progress.entriesSentAt = node.world.now();
       progress.sent(progress.next + entries.size() - 1);
       sent = true;
     }
@@ -105,6 +113,9 @@ final class Replicator {
 
   /** Whether the member's storage takes the next entry, if the log still has that entry. */
   private boolean acceptsNext(MemberProgress progress) {
+    if (progress.isPaced && node.world.now() - progress.entriesSentAt < PACE_NANOS) {
+      return false;
+    }
     boolean isStalled = progress.pressure == WritePressure.STALLED;
     if ((!progress.exhausted && !isStalled) || progress.next <= replica.log.base()) {
       return true;

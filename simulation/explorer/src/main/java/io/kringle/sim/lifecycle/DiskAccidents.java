@@ -5,8 +5,8 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.NodeInfo;
 import io.kringle.RingHealth;
-import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.sim.SeededRandom;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +100,8 @@ record DiskAccidents(
 
   private void within(String what, BooleanSupplier condition) {
     long begun = context.now();
-    var unused = terminal.retry(what, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+    var unused =
+        terminal.retry(what, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
     if (context.now() - begun > DEADLINE.toNanos()) {
       context.fail("waited more than %d s for %s".formatted(DEADLINE.toSeconds(), what));
     }
