@@ -302,8 +302,10 @@ public final class NodeRequest {
           Exit.UNAVAILABLE,
           "none of the nodes %s can be reached; at %s: %s".formatted(client.nodes(), base, reason));
     }
-    String outcome = isUnsent(cause) ? "cannot be reached" : "did not respond";
-    return new CommandFailure(
-        Exit.UNAVAILABLE, "the node at %s %s: %s".formatted(base, outcome, reason));
+    String text =
+        isUnsent(cause)
+            ? "the node at %s cannot be reached: %s; --node URL selects another node"
+            : "the node at %s did not respond: %s";
+    return new CommandFailure(Exit.UNAVAILABLE, text.formatted(base, reason));
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.transport.tcp;
 import static io.kringle.transport.tcp.TestNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -86,10 +87,13 @@ class HostilePeersTest {
       socket
           .getOutputStream()
           .write("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8));
-      assertThat(readGreeting(socket)).isEqualTo(new Refusal(false, "not a Kringle node"));
+      assertThat(readGreeting(socket))
+          .isEqualTo(
+              new Refusal(false, "not a Kringle node; " + ConnectionFailures.OTHER_PROTOCOL));
       assertClosed(socket);
     }
-    assertThat(node.stats().lastRefusal()).contains("not a Kringle node");
+    assertThat(node.stats().lastRefusal())
+        .contains("not a Kringle node; " + ConnectionFailures.OTHER_PROTOCOL);
   }
 
   @Test
@@ -265,7 +269,8 @@ class HostilePeersTest {
             .write("220 mail.example ESMTP\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         eventually(() -> node.contactFailed.size() == 1);
       }
-      assertThat(node.contactFailed.get(0).reason()).isEqualTo("not a Kringle node");
+      assertThat(node.contactFailed.get(0).reason())
+          .isEqualTo("not a Kringle node; " + ConnectionFailures.OTHER_PROTOCOL);
     }
   }
 
