@@ -60,6 +60,8 @@ public enum Finding {
   LEADER_MEMORY_LOW,
   /** A new leader waits for earlier leases to end. */
   LEASES_RECOVERING,
+  /** The log of a node is blocked, or has dropped lines. */
+  LOG_BLOCKED,
   /** A list of members may be incomplete. */
   MEMBER_LIST_PARTIAL,
   /** A node without a data directory rejects writes, because its memory is full. */

@@ -5,6 +5,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.VersionProvider;
+import io.kringle.common.io.Logs;
 import java.io.CharConversionException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -80,8 +81,11 @@ public final class Main {
   }
 
   private static void die(Throwable failure) {
-    System.err.println("kringle: " + failure);
-    Runtime.getRuntime().halt(Exit.FAILED);
+    try {
+      Logs.printLast(() -> System.err.println("kringle: " + failure));
+    } finally {
+      Runtime.getRuntime().halt(Exit.FAILED);
+    }
   }
 
   private static int report(Exception failure, PrintWriter err) {
@@ -91,7 +95,8 @@ public final class Main {
       }
       return lost.exit();
     }
-    err.println("kringle: " + explain(failure));
+    String message = "kringle: " + explain(failure);
+    Logs.printLast(() -> err.println(message));
     return failure instanceof CommandFailure commandFailure ? commandFailure.exit() : Exit.FAILED;
   }
 

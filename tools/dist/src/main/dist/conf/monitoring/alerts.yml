@@ -157,6 +157,14 @@ groups:
           summary: "Over 5 % of the operations of {{ $labels.job }} fail"
           description: "Run kringle status, and look at the outcomes on the dashboard."
 
+      - alert: KringleLogLinesDropped
+        expr: increase(kringle_log_dropped_lines_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines"
+          description: "Check the process, disk or appender that receives its log."
+
       - alert: KringleEventLoopBlocked
         expr: rate(kringle_loop_held_seconds_total[5m]) > 0.1
         for: 10m

@@ -5,7 +5,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
 /** Applies the settings below {@code kringle.log} to the log of {@code kringle node}. */
@@ -20,6 +24,10 @@ public final class NodeLogging {
   private NodeLogging() {}
 
   static void apply(NodeConfig.Logging settings) {
+    GRPC.setUseParentHandlers(false);
+    if (GRPC.getHandlers().length == 0) {
+      GRPC.addHandler(new GrpcHandler());
+    }
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
     }
@@ -36,5 +44,23 @@ public final class NodeLogging {
         appender.setEncoder(new JsonLogEncoder());
       }
     }
+  }
+
+  /** Replaces the JDK's console handler, which would block the event loops of the mesh. */
+  private static final class GrpcHandler extends Handler {
+    @Override
+    public void publish(LogRecord line) {
+      boolean isFault = line.getLevel().intValue() >= java.util.logging.Level.WARNING.intValue();
+      Logs.get(GRPC.getName())
+          .atLevel(isFault ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO)
+          .setCause(line.getThrown())
+          .log(new SimpleFormatter().formatMessage(line));
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
   }
 }

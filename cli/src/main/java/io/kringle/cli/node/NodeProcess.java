@@ -3,6 +3,7 @@ package io.kringle.cli.node;
 import io.kringle.Kringle;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.LeftMarker;
 import io.kringle.node.process.NodeBuilder;
@@ -54,9 +55,9 @@ final class NodeProcess {
             .toCompletableFuture()
             .join();
     if (!isOutputLost.get() && !node.ended().toCompletableFuture().isCompletedExceptionally()) {
-      System.out.flush();
-      late.ifPresent(
-          failure -> System.err.println("kringle: " + ApiFailures.cause(failure).getMessage()));
+      Optional<String> message =
+          late.map(failure -> "kringle: " + ApiFailures.cause(failure).getMessage());
+      Logs.printLast(() -> message.ifPresent(System.err::println));
       Runtime.getRuntime().halt(late.isPresent() ? Exit.FAILED : Exit.DONE);
     }
   }

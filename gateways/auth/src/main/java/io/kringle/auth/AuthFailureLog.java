@@ -1,6 +1,7 @@
 package io.kringle.auth;
 
 import io.kringle.common.io.ClientNetwork;
+import io.kringle.common.io.Logs;
 import io.kringle.spi.FrontendContext;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -9,14 +10,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes failed authentications to the audit log. Anyone can cause them, so their rate is limited,
  * and the next line counts those that were omitted. Thread-safe.
  */
 public final class AuthFailureLog {
-  private static final Logger AUDIT = LoggerFactory.getLogger("io.kringle.audit");
+  private static final Logger AUDIT = Logs.get("io.kringle.audit");
 
   static final Duration WINDOW = Duration.ofMinutes(1);
   static final int MAX_LINES = 100;

@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.Logs;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestPath;
@@ -8,11 +9,10 @@ import io.kringle.http.route.Route;
 import io.kringle.http.server.Response;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs each audited request to {@code io.kringle.audit}, with its status, token and address. */
 final class AuditLog {
-  private static final Logger LOG = LoggerFactory.getLogger("io.kringle.audit");
+  private static final Logger LOG = Logs.get("io.kringle.audit");
 
   private AuditLog() {}
 

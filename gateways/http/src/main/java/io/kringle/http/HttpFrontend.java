@@ -3,6 +3,7 @@ package io.kringle.http;
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.common.HeapShares;
+import io.kringle.common.io.Logs;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.RouteContext;
@@ -26,11 +27,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Assembles and starts the HTTP gateway of a node that has {@code kringle.http} set. */
 public final class HttpFrontend implements Frontend {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpFrontend.class);
+  private static final Logger LOG = Logs.get(HttpFrontend.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   @Override

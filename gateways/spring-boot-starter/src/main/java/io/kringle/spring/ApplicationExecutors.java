@@ -1,5 +1,6 @@
 package io.kringle.spring;
 
+import io.kringle.common.io.Logs;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,7 +26,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  * because its handlers use other beans.
  */
 final class ApplicationExecutors implements BeanPostProcessor {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplicationExecutors.class);
+  private static final Logger LOG = Logs.get(ApplicationExecutors.class);
   private static final String TERMINATION_TIMEOUT = "taskTerminationTimeout";
 
   private final ConfigurableApplicationContext context;

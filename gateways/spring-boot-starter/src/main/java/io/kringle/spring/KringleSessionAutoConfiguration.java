@@ -1,13 +1,13 @@
 package io.kringle.spring;
 
 import io.kringle.Kringle;
+import io.kringle.common.io.Logs;
 import io.kringle.spring.session.KringleSessionProperties;
 import io.kringle.spring.session.KringleSessionRepository;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -106,7 +106,7 @@ public final class KringleSessionAutoConfiguration {
         ObjectProvider<SessionRegistry> registries) {
       return () -> {
         if (registries.stream().anyMatch(SessionRegistryImpl.class::isInstance)) {
-          LoggerFactory.getLogger(KringleSessionAutoConfiguration.class)
+          Logs.get(KringleSessionAutoConfiguration.class)
               .warn(
                   "The application's SessionRegistryImpl does not learn of sessions that expire, or"
                       + " that other instances start or end. Remove that bean to get a registry of"

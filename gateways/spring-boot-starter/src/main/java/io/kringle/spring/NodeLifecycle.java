@@ -2,11 +2,11 @@ package io.kringle.spring;
 
 import io.kringle.EntityDefinition;
 import io.kringle.Kringle;
+import io.kringle.common.io.Logs;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.node.process.PreparedNode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -19,7 +19,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
    */
   private static final int PHASE = Integer.MAX_VALUE / 4;
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+  private static final Logger LOG = Logs.get(NodeLifecycle.class);
 
   private final PreparedNode prepared;
   private final ObjectProvider<EntityDefinition<?, ?>> entities;

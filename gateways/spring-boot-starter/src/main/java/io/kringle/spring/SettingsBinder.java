@@ -1,5 +1,6 @@
 package io.kringle.spring;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.Artifacts;
 import io.kringle.node.config.MissingArtifactException;
 import io.kringle.node.config.NodeSettings;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -33,7 +33,7 @@ import org.springframework.util.unit.DataSize;
  * Translates the {@code kringle.*} properties of a Spring environment to the settings of a node.
  */
 final class SettingsBinder {
-  private static final Logger LOG = LoggerFactory.getLogger(SettingsBinder.class);
+  private static final Logger LOG = Logs.get(SettingsBinder.class);
 
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("kringle");
 

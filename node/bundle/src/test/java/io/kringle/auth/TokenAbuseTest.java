@@ -10,6 +10,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.kringle.Kringle;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.common.io.Logs;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,6 +50,7 @@ final class TokenAbuseTest {
   @BeforeEach
   void start() {
     appender.start();
+    Logs.flush();
     AUDIT.addAppender(appender);
     AUDIT.setLevel(Level.INFO);
     node =
@@ -165,6 +167,7 @@ final class TokenAbuseTest {
     }
     assertThat(status(token(Role.READ), "DELETE /v1/queues/" + token)).isEqualTo(403);
 
+    Logs.flush();
     assertThat(String.join("\n", audited))
         .contains(
             "DELETE /v1/kv?prefix=shop/ status=200 token=" + id,

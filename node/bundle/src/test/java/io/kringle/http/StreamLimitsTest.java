@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.testkit.Await;
@@ -108,6 +109,7 @@ class StreamLimitsTest {
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
+    Logs.flush();
     root.addAppender(log);
     try {
       for (int i = 0; i < 40; i++) {
@@ -133,6 +135,7 @@ class StreamLimitsTest {
       Await.await().untilAsserted(() -> assertThat(openStreams()).isZero());
       assertAnswers();
     } finally {
+      Logs.flush();
       root.detachAppender(log);
     }
     assertThat(log.list)

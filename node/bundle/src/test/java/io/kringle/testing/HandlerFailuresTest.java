@@ -18,6 +18,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.common.io.Logs;
 import io.kringle.spi.ClientFailureException;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class HandlerFailuresTest {
   void captureLog() {
     log.start();
     logger.setLevel(Level.TRACE);
+    Logs.flush();
     logger.addAppender(log);
     logger.setAdditive(false);
   }
@@ -72,7 +74,9 @@ final class HandlerFailuresTest {
   }
 
   private void assertLogged(String... lines) {
+    Logs.flush();
     assertThat(log.list).map(ILoggingEvent::getFormattedMessage).containsExactlyInAnyOrder(lines);
+    Logs.flush();
     assertThat(log.list)
         .allSatisfy(
             line -> {
@@ -174,10 +178,12 @@ final class HandlerFailuresTest {
     for (int i = 0; i < 50; i++) {
       failureOfCall(node, "s0");
     }
+    Logs.flush();
     assertThat(log.list).hasSize(1);
     for (int i = 1; i < 30; i++) {
       failureOfCall(node, "s" + i);
     }
+    Logs.flush();
     assertThat(log.list).hasSize(20);
 
     log.list.clear();
@@ -217,6 +223,7 @@ final class HandlerFailuresTest {
     failureOf(node.topics().anycast("offers", new byte[0], MINUTE));
     get(node.broadcasts().broadcast(new byte[0], MINUTE));
 
+    Logs.flush();
     assertThat(log.list)
         .map(line -> line.getFormattedMessage().replaceFirst(" failed.*", ""))
         .contains(

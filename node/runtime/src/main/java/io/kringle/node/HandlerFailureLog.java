@@ -1,12 +1,12 @@
 package io.kringle.node;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the exceptions of the application's handlers at WARN, with their stacks. Thread-safe.
@@ -20,7 +20,7 @@ public final class HandlerFailureLog {
   static final Duration WINDOW = Duration.ofSeconds(10);
   static final int MAX_LINES_PER_WINDOW = 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+  private static final Logger LOG = Logs.get(LOGGER);
 
   private final LongSupplier nanos;
 

@@ -8,6 +8,7 @@ import io.kringle.RingHealth;
 import io.kringle.RingMember;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.NodeMessage.MoveRequest;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -26,7 +27,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves this node to another id: it takes a ring-wide lease, leaves the ring, restarts with the new
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MoveOperation {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MoveOperation.class);
+  private static final Logger LOG = Logs.get(MoveOperation.class);
   private static final Duration LEASE_TTL = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Kringle;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Features;
 import io.kringle.spi.Frontend;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The features and front ends that serve the application, and the steps that stop them. No step
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeServices {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+  private static final Logger LOG = Logs.get(NodeServices.class);
 
   private final Platform platform;
   private final List<FeatureRuntime> features;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.kringle.common.io.Logs;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +22,7 @@ final class HandlerFailureLogTest {
   @BeforeEach
   void capture() {
     lines.start();
+    Logs.flush();
     logger.addAppender(lines);
     logger.setAdditive(false);
   }
@@ -41,6 +43,7 @@ final class HandlerFailureLogTest {
     log.report("a", new IllegalStateException());
     log.report("a", new IllegalArgumentException());
 
+    Logs.flush();
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(
@@ -51,6 +54,7 @@ final class HandlerFailureLogTest {
   void limitsTheLinesOfDifferentHandlers() {
     IntStream.range(0, 30).forEach(i -> log.report("handler " + i, new IllegalStateException()));
 
+    Logs.flush();
     assertThat(lines.list).hasSize(HandlerFailureLog.MAX_LINES_PER_WINDOW);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -24,14 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notifies an application's listener of changes to watched keys. After a restart of the node, the
  * listener receives a reset of all keys, followed by all existing entries.
  */
 final class LiveWatch implements StoreWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);
+  private static final Logger LOG = Logs.get(LiveWatch.class);
 
   private final CallQueue calls;
   private final Handlers handlers;

@@ -8,6 +8,7 @@ import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.MessageId;
@@ -35,7 +36,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages to every node of the ring, independently of topics. Messages are not stored, so a
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
 public final class Broadcasts {
-  private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
+  private static final Logger LOG = Logs.get(Broadcasts.class);
 
   private static final int MAX_SEEN_IDS = 65_536;
 

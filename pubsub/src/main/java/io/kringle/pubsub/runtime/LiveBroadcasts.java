@@ -6,6 +6,7 @@ import io.kringle.KringleBroadcasts;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements {@link KringleBroadcasts}, with a bounded queue for each listener. */
 final class LiveBroadcasts implements KringleBroadcasts {
@@ -32,7 +32,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
   /** Their maximum total size. A single message may exceed it. */
   private static final long MAX_WAITING_BYTES = 4 << 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(KringleBroadcasts.class);
+  private static final Logger LOG = Logs.get(KringleBroadcasts.class);
 
   private final CallQueue calls;
   private final Handlers where;

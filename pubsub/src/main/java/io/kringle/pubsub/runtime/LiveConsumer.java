@@ -5,6 +5,7 @@ import io.kringle.KringleFuture;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
@@ -16,14 +17,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a handler of the application to a topic, as a subscriber or as a member of a group, and
  * connects it again after a restart of the node.
  */
 abstract class LiveConsumer {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveConsumer.class);
+  private static final Logger LOG = Logs.get(LiveConsumer.class);
 
   final CallQueue calls;
   final String topic;

@@ -8,6 +8,7 @@ import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import java.util.Objects;
 import java.util.Queue;
@@ -19,12 +20,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Publishes a topic as a reactive stream, with a separate subscription for each subscriber. */
 record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions options)
     implements Flow.Publisher<TopicEvent> {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicPublisher.class);
+  private static final Logger LOG = Logs.get(TopicPublisher.class);
 
   @Override
   public void subscribe(Flow.Subscriber<? super TopicEvent> subscriber) {

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.kringle.checks.MainClasses.KRINGLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -49,6 +50,10 @@ final class ArchitectureTest {
 
   /** More classes of one package than this, each of which needs each other, are a knot. */
   private static final int MAX_IN_A_CYCLE = 5;
+
+  private static final String DIRECT_OUTPUT =
+      "java.lang.System.(out|err)|.*[.](getLog|getLogger|printStackTrace)[(].*"
+          + "|.*(LogFactory|InternalLoggerFactory).getInstance[(].*";
 
   /** Sockets, engines and actors stay in the packages that are made for them. */
   private static final ArchRule PROTOCOLS_ARE_PORTABLE =
@@ -256,6 +261,29 @@ final class ArchitectureTest {
 
     assertThat(BUDGETS_COME_FROM_ONE_TABLE.evaluate(broken).getFailureReport().toString())
         .contains("maxMemory", "maxHeapBytes");
+  }
+
+  /** Output may block. Only the command line, tools and samples may wait for it. */
+  private static final ArchRule OUTPUT_GOES_THROUGH_THE_LOG_QUEUE =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              "io.kringle.(common.io.Logs|(cli|sim|workloads|bench|samples)[.].*)")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "obtains a logger or prints",
+                  access -> access.getTarget().getFullName().matches(DIRECT_OUTPUT)));
+
+  @Test
+  void nothingInANodeWaitsForOutput() {
+    OUTPUT_GOES_THROUGH_THE_LOG_QUEUE.check(KRINGLE);
+  }
+
+  @Test
+  void detectsOutputThatBypassesTheLogQueue() {
+    JavaClasses broken = new ClassFileImporter().importClasses(NodeThatKnowsLogback.class);
+    assertThat(OUTPUT_GOES_THROUGH_THE_LOG_QUEUE.evaluate(broken).hasViolation()).isTrue();
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
+import io.kringle.common.io.Logs;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.Mesh;
@@ -38,13 +39,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import peer2peer.node.NodeGrpc;
 
 /** A running gRPC gateway: the server, and the one thread that runs its {@link Mesh}. */
 final class GrpcGateway implements Frontend.Server {
   private static final Duration TOKEN_CHECK_INTERVAL = Duration.ofSeconds(2);
-  private static final Logger LOG = LoggerFactory.getLogger(GrpcGateway.class);
+  private static final Logger LOG = Logs.get(GrpcGateway.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
   private static final int SOCKET_THREADS = 2;
   private static final int MAX_CALLS_PER_CONNECTION = 64;

@@ -13,6 +13,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kringle.Kringle;
 import io.kringle.common.io.ConnectionFailures;
+import io.kringle.common.io.Logs;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.FloodMesh;
 import io.kringle.grpc.GrpcSettings;
@@ -38,14 +39,13 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import peer2peer.node.ConnectRequest;
 import peer2peer.node.FloodRequest;
 import peer2peer.node.NodeGrpc;
 
 /** Connects a mesh to real peers and to a real ring. Used only on the mesh's thread. */
 final class GrpcWorld implements MeshWorld {
-  private static final Logger LOG = LoggerFactory.getLogger(GrpcWorld.class);
+  private static final Logger LOG = Logs.get(GrpcWorld.class);
   private static final int MAX_RESPONSE_BYTES = 4 << 10;
 
   private final Kringle node;

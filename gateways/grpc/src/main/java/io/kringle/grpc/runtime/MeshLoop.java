@@ -1,5 +1,6 @@
 package io.kringle.grpc.runtime;
 
+import io.kringle.common.io.Logs;
 import io.kringle.spi.InternalThread;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -7,14 +8,13 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The one thread that runs a node's part of the mesh. Its queue is bounded by the calls that the
  * server, the mesh and the topic may have in flight. After {@link #close}, it discards new tasks.
  */
 final class MeshLoop implements Executor {
-  private static final Logger LOG = LoggerFactory.getLogger(MeshLoop.class);
+  private static final Logger LOG = Logs.get(MeshLoop.class);
 
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(1, LoopThread::new, new ThreadPoolExecutor.DiscardPolicy());

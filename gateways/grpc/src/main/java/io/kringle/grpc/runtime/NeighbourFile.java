@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshAddress;
 import io.kringle.ring.Endpoint;
@@ -15,14 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the mesh neighbours in the data directory, as lines of {@code NAME TARGET}. The file is a
  * hint: if it is damaged, the node starts with its seeds.
  */
 final class NeighbourFile {
-  private static final Logger LOG = LoggerFactory.getLogger(NeighbourFile.class);
+  private static final Logger LOG = Logs.get(NeighbourFile.class);
 
   private final Optional<Path> file;
   private final Predicate<Endpoint> mayDial;

@@ -1,5 +1,6 @@
 package io.kringle.http.server;
 
+import io.kringle.common.io.Logs;
 import io.kringle.http.server.ConnectionTable.Phase;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,7 +28,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the requests of one client connection in order: a pipelined request waits for the previous
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 // Justification: even a failed close closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnection extends ChannelInboundHandlerAdapter implements Exchange.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+  private static final Logger LOG = Logs.get(HttpConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** The maximum time for which input is drained after the last response. */

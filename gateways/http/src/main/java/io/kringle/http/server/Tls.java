@@ -1,5 +1,6 @@
 package io.kringle.http.server;
 
+import io.kringle.common.io.Logs;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.OptionalSslHandler;
@@ -12,14 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides TLS 1.3 and 1.2 for a server. New connections use the certificate of the last
  * {@linkplain #reload reload} that has passed the checks of {@link Renewals}. Thread-safe.
  */
 public final class Tls {
-  private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+  private static final Logger LOG = Logs.get(Tls.class);
 
   private final PemFiles files;
   private final List<String> names;

@@ -1,6 +1,7 @@
 package io.kringle.http.stream;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.Logs;
 import io.kringle.http.server.ResponseStream;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.EOFException;
@@ -16,14 +17,13 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a blocking stream as the body of an HTTP response. It reads one part ahead of the
  * connection, on another thread, so a slow client costs two parts of memory and no thread.
  */
 public final class DownloadStream implements ResponseStream {
-  private static final Logger LOG = LoggerFactory.getLogger(DownloadStream.class);
+  private static final Logger LOG = Logs.get(DownloadStream.class);
   private static final int PART_BYTES = 128 << 10;
 
   /** Bounded by the number of open downloads, which the callers limit. */

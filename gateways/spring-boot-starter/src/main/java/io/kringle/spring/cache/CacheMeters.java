@@ -4,6 +4,7 @@ import io.kringle.CacheStatus;
 import io.kringle.KringleCaches;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.common.io.Logs;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -13,14 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the standard meters of one cache. The size and the evictions are those of the whole ring,
  * which is asked only when the meters are read. Thread-safe.
  */
 final class CacheMeters extends CacheMeterBinder<RingCache> {
-  private static final Logger LOG = LoggerFactory.getLogger(CacheMeters.class);
+  private static final Logger LOG = Logs.get(CacheMeters.class);
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   private final RingCache cache;

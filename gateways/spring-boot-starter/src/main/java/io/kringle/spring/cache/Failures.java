@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.common.RateLimiter;
+import io.kringle.common.io.Logs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides what the failures of one cache mean for its callers. Thread-safe.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Failures {
   static final Duration BRIEF_WAIT = Duration.ofMillis(250);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+  private static final Logger LOG = Logs.get(Failures.class);
   private static final Duration OUTAGE_MEMORY = Duration.ofMinutes(1);
 
   private final String cache;

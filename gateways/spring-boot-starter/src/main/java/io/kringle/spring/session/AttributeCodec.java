@@ -1,6 +1,7 @@
 package io.kringle.spring.session;
 
 import io.kringle.Names;
+import io.kringle.common.io.Logs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.ConfigurableObjectInputStream;
 
 /**
@@ -24,7 +24,7 @@ import org.springframework.core.ConfigurableObjectInputStream;
  * instantiates only allowed classes. Thread-safe.
  */
 final class AttributeCodec {
-  private static final Logger LOG = LoggerFactory.getLogger(AttributeCodec.class);
+  private static final Logger LOG = Logs.get(AttributeCodec.class);
   private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final int MAX_DEPTH = 64;

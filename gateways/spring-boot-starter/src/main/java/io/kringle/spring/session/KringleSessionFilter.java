@@ -1,6 +1,7 @@
 package io.kringle.spring.session;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.Logs;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.session.web.http.SessionRepositoryFilter;
@@ -56,7 +56,7 @@ public final class KringleSessionFilter extends SessionRepositoryFilter<KringleS
     try {
       session.keepAlive();
     } catch (KringleException failure) {
-      LoggerFactory.getLogger(KringleSessionFilter.class)
+      Logs.get(KringleSessionFilter.class)
           .debug("Will retry to renew a session that is in use", failure);
     }
   }

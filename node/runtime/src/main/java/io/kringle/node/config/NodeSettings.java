@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.Logs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges a node's settings, and remembers where each was set. In order of precedence: the command
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * system property that names a setting is rejected. Immutable.
  */
 public final class NodeSettings {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
+  private static final Logger LOG = Logs.get(NodeSettings.class);
 
   private static final Pattern LOOPBACK = Pattern.compile("(localhost|127[.\\d]+|\\[::1]):\\d+");
 

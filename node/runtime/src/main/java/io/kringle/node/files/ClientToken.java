@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import io.kringle.auth.Claim;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.Logs;
 import io.kringle.common.io.TextInput;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.TokenSettings;
@@ -11,11 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Holds the access token of a client, and reloads it from its file. No message quotes it. */
 final class ClientToken {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientToken.class);
+  private static final Logger LOG = Logs.get(ClientToken.class);
 
   private final TokenSettings settings;
   private volatile String text;

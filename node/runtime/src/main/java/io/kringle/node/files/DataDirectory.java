@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.KringleException;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory in which a node keeps its identity, its known peers and its data. The directory
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
   private static final String SCRATCH = "scratch";
-  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final Logger LOG = Logs.get(DataDirectory.class);
   private static final Set<StandardOpenOption> LOCK_OPTIONS =
       EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
 

@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import io.kringle.Finding;
 import io.kringle.KringleException;
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.HealthReport;
@@ -30,14 +31,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets up how a node authenticates itself and its peers, from its settings and files. Shared by all
  * instances of a node.
  */
 public final class NodeSecurity {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+  private static final Logger LOG = Logs.get(NodeSecurity.class);
 
   /** A warning is logged when the certificate expires within each of these numbers of days. */
   private static final List<Long> WARNED_AT_DAYS = List.of(1L, 7L, 30L);

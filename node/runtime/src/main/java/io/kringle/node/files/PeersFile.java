@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -15,14 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves a node's known peers for its next start. Errors are only logged: an unreadable file is
  * ignored, and the caller repeats a failed write. Not thread-safe, except for {@link #takeFailure}.
  */
 public final class PeersFile {
-  private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);
+  private static final Logger LOG = Logs.get(PeersFile.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path file;

@@ -1,5 +1,6 @@
 package io.kringle.node.files;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The identity of a node in a public ring: its key, and the proof-of-work nonce from which its id
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * its address. Not thread-safe.
  */
 final class PublicIdentity {
-  private static final Logger LOG = LoggerFactory.getLogger(PublicIdentity.class);
+  private static final Logger LOG = Logs.get(PublicIdentity.class);
 
   private final SigningKey key;
   private final Optional<Path> file;

@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.kringle.common.io.Logs;
 import io.kringle.common.io.TextInput;
 import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.Revocation;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and extends {@code revoked.txt}, which lists revoked node keys, one per line. An operator
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * #warning} is thread-safe.
  */
 final class RevocationFile {
-  private static final Logger LOG = LoggerFactory.getLogger(RevocationFile.class);
+  private static final Logger LOG = Logs.get(RevocationFile.class);
   private static final int LARGEST_BYTES = 4 << 20;
 
   private final Path file;

@@ -3,6 +3,7 @@ package io.kringle.node.files;
 import io.kringle.KringleException;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.HeapShares;
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a node's storage engine, and decides how the node starts if its data is corrupt. The
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembered) {
-  private static final Logger LOG = LoggerFactory.getLogger(StorageOpener.class);
+  private static final Logger LOG = Logs.get(StorageOpener.class);
 
   /**
    * Opens the storage; {@code steps} runs its callbacks in steps of the node.

@@ -1,5 +1,6 @@
 package io.kringle.node.metrics;
 
+import io.kringle.common.io.Logs;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -10,7 +11,6 @@ import io.micrometer.core.instrument.Timer;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Mirrors a node's meters in the application's registry, until it is closed. Thread-safe.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Micrometer bypasses its filters and never removes meters from it.
  */
 final class MeterExport {
-  private static final Logger LOG = LoggerFactory.getLogger(MeterExport.class);
+  private static final Logger LOG = Logs.get(MeterExport.class);
 
   private final MeterRegistry target;
   private final String endpoint;

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Event;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the events of a node, at most one line a second for each kind of event. Up to {@value
@@ -54,7 +54,7 @@ final class EventLog {
           "request-denied",
           "message-refused-by-peer");
 
-  private static final Logger LOG = LoggerFactory.getLogger(EventLine.LOGGER);
+  private static final Logger LOG = Logs.get(EventLine.LOGGER);
 
   /** Logs the lines of a real node, each of which starts with the name of its event. */
   static final Consumer<String> TO_SLF4J =

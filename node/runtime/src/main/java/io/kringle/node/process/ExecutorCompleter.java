@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Demand;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Completes stages on the application's executor, without depending on it. The executor may be
@@ -32,7 +32,7 @@ final class ExecutorCompleter implements Completer {
   static final Duration STALL = Duration.ofSeconds(1);
   static final int MAX_SUBSTITUTES = 256;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ExecutorCompleter.class);
+  private static final Logger LOG = Logs.get(ExecutorCompleter.class);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 

@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import io.kringle.DurationText;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.Handlers;
 import java.time.Duration;
 import java.util.Queue;
@@ -11,14 +12,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the handlers of a node. Each registration has a {@link Lane}, which limits its concurrency,
  * and {@link WorkerPool} provides a thread for every call that a lane admits.
  */
 final class HandlerPool implements Handlers {
-  private static final Logger LOG = LoggerFactory.getLogger(HandlerPool.class);
+  private static final Logger LOG = Logs.get(HandlerPool.class);
 
   /** The maximum number of consecutive calls of one handler. */
   private static final int TURN = 64;

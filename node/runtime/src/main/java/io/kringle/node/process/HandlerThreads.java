@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -8,7 +9,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides threads for handlers: virtual threads where the JVM has them (JEP 444, JDK 21 and
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * newer methods are found by reflection.
  */
 final class HandlerThreads {
-  private static final Logger LOG = LoggerFactory.getLogger(HandlerThreads.class);
+  private static final Logger LOG = Logs.get(HandlerThreads.class);
   private static final long IDLE_SECONDS = 10;
 
   private static final Optional<ThreadFactory> VIRTUAL = virtual();

@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import io.kringle.common.Failure;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.dns.LocalAddresses;
@@ -12,11 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Waits for the name in {@code kringle.listen}, which may be late or stale in a new pod. */
 final class ListenName {
-  private static final Logger LOG = LoggerFactory.getLogger(ListenName.class);
+  private static final Logger LOG = Logs.get(ListenName.class);
   private static final long RETRY_MILLIS = 1_000;
   private static final int RETRIES_PER_LOG_LINE = 5;
 

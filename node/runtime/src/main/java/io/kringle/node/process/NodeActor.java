@@ -3,6 +3,7 @@ package io.kringle.node.process;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.World;
@@ -10,7 +11,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node's protocols in an actor, on the event loop of the node's sockets. Each {@link
@@ -23,7 +23,7 @@ record NodeActor(
     EventLoopWatchdog watch,
     BooleanSupplier over,
     Consumer<Throwable> broken) {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeActor.class);
+  private static final Logger LOG = Logs.get(NodeActor.class);
 
   /**
    * Creates the actor's behaviour.

@@ -29,6 +29,11 @@ public final class NodeBuilder implements KringleBuilder {
   /** Settings that any other source overrides. */
   private static final Map<String, String> DEFAULTS = Map.of("listen", "127.0.0.1:0", "http", "");
 
+  static {
+    // A class of Netty keeps the logger that it gets when it is initialized.
+    NettyLogs.install();
+  }
+
   private final Map<String, Object> settings = new LinkedHashMap<>();
 
   private Map<String, String> environment = Map.of();

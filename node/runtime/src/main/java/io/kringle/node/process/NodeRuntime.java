@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.kringle.Finding;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.transport.tcp.SideConnections;
 import io.kringle.transport.tcp.TcpTransport;
@@ -76,6 +77,8 @@ final class NodeRuntime {
 
   /** Adds the findings about the threads of the node. Thread-safe. */
   void health(HealthReport report) {
+    String remedy = ": check the process, disk or appender that receives the log";
+    Logs.trouble().ifPresent(cause -> report.warning(Finding.LOG_BLOCKED, cause + remedy));
     watch().warning().ifPresent(text -> report.warning(Finding.EVENT_LOOP_BLOCKED, text));
   }
 

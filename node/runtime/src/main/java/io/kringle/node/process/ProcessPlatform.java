@@ -6,6 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.Registration;
+import io.kringle.common.io.Logs;
 import io.kringle.node.HandlerFailureLog;
 import io.kringle.node.InlineHandlers;
 import io.kringle.node.Platform;
@@ -38,11 +39,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives a node its event loop, sockets and files when it runs outside a simulation. */
 final class ProcessPlatform implements Platform {
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessPlatform.class);
+  private static final Logger LOG = Logs.get(ProcessPlatform.class);
 
   /** The event loop counts as blocked after this time without a response. */
   private static final Duration STUCK = Duration.ofSeconds(1);
@@ -180,6 +180,7 @@ final class ProcessPlatform implements Platform {
   @Override
   public void measure(MetricsSnapshot metrics) {
     metrics.gauge("handlers.running", pool.running()).gauge("handlers.waiting", pool.waiting());
+    metrics.counter("log.dropped.lines", Logs.dropped());
     runtime.watch().measure(metrics);
     instances.measure(metrics);
   }
@@ -255,6 +256,8 @@ final class ProcessPlatform implements Platform {
   @Override
   public void ended(Optional<KringleException> failure) {
     lifecycle.ended(failure);
+    // The JVM may exit next, and its hook may have flushed already.
+    Logs.flush();
   }
 
   @Override

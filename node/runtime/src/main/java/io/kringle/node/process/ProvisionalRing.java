@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.entry.RingMemory;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a node that has just started its own empty ring should join the ring of a seed
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that is alone in an empty ring also gives that up if another ring claims its address.
  */
 final class ProvisionalRing implements RingListener {
-  private static final Logger LOG = LoggerFactory.getLogger(ProvisionalRing.class);
+  private static final Logger LOG = Logs.get(ProvisionalRing.class);
 
   /** The time that each node has for leaving an abandoned ring. */
   private static final Duration TURN = Duration.ofSeconds(3);

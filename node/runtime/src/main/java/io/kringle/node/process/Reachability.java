@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.UnreachableFile;
@@ -8,14 +9,13 @@ import io.kringle.ring.Id;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides the role of a node that the members cannot dial ({@code kringle.nat.when-unreachable}). A
  * node with replicas never becomes a client, because its replica groups count on it.
  */
 final class Reachability {
-  private static final Logger LOG = LoggerFactory.getLogger(Reachability.class);
+  private static final Logger LOG = Logs.get(Reachability.class);
 
   private final NodeConfig config;
   private final String policy;

@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.OnStop;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restarts a node whose protocol code throws, up to {@code kringle.restarts} times within {@code
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * thread, on which it may block.
  */
 final class RestartingSupervisor implements Supervisor {
-  private static final Logger LOG = LoggerFactory.getLogger(RestartingSupervisor.class);
+  private static final Logger LOG = Logs.get(RestartingSupervisor.class);
 
   /**
    * The supervisor's timeout exceeds the ring's by this much, because the ring reports a reason.

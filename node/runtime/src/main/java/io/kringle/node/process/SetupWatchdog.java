@@ -2,10 +2,10 @@ package io.kringle.node.process;
 
 import io.kringle.DurationText;
 import io.kringle.KringleClock;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.CallQueue;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends a deadlock between the application's setup and the operations that are held back until it
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * wait for the whole timeout.
  */
 final class SetupWatchdog {
-  private static final Logger LOG = LoggerFactory.getLogger(SetupWatchdog.class);
+  private static final Logger LOG = Logs.get(SetupWatchdog.class);
 
   /** The number of times that the thread is looked at within the timeout. */
   private static final int SAMPLES = 30;

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.Logs;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
@@ -12,7 +13,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks from one queue on an elastic set of threads. Most tasks take less time than waking a
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: while tasks wait, a worker is starting or the alarm is set.
  */
 final class WorkerPool {
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+  private static final Logger LOG = Logs.get(WorkerPool.class);
 
   private static final long BUSY_THRESHOLD_NANOS = 100_000;
   private static final Duration TIMEOUT = Duration.ofMillis(1);

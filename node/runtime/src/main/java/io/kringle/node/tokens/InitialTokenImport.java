@@ -2,6 +2,7 @@ package io.kringle.node.tokens;
 
 import io.kringle.Kringle;
 import io.kringle.auth.InitialTokens;
+import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,11 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Moves the {@link InitialTokens} from the data directory of a node into its ring. */
 public final class InitialTokenImport {
-  private static final Logger LOG = LoggerFactory.getLogger(InitialTokenImport.class);
+  private static final Logger LOG = Logs.get(InitialTokenImport.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Kringle node;

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.testkit.Await;
 import java.io.IOException;
@@ -154,10 +155,12 @@ class PrivateFilesTest {
     Logger logger = (Logger) LoggerFactory.getLogger(DataDirectory.class);
     ListAppender<ILoggingEvent> appender = new ListAppender<>();
     appender.start();
+    Logs.flush();
     logger.addAppender(appender);
     try {
       action.run();
     } finally {
+      Logs.flush();
       logger.detachAppender(appender);
     }
     return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.ProofOfWork;
@@ -29,6 +30,7 @@ class PublicIdentityTest {
     log.setLevel(Level.INFO);
     ListAppender<ILoggingEvent> notified = new ListAppender<>();
     notified.start();
+    Logs.flush();
     log.addAppender(notified);
     long[] tried = {0};
     var progress =
@@ -37,6 +39,7 @@ class PublicIdentityTest {
     while (tried[0] < 12_000) {
       progress.accept(++tried[0]);
     }
+    Logs.flush();
     log.detachAppender(notified);
     log.setLevel(null);
 

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.common.io.Logs;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,7 @@ final class LifecycleLogTest {
   @BeforeEach
   void capture() {
     appender.start();
+    Logs.flush();
     logger.addAppender(appender);
     logger.setLevel(Level.INFO);
   }
@@ -54,6 +56,7 @@ final class LifecycleLogTest {
   void faultEventsAreLoggedAsWarnings(String event, String level) {
     EventLog.TO_SLF4J.accept(event + " a=b");
 
+    Logs.flush();
     assertThat(lines).contains(level + " " + event + " a=b");
   }
 
@@ -63,6 +66,7 @@ final class LifecycleLogTest {
     try (Kringle node = Kringle.builder().startAndWait()) {
       id = node.id();
       String addresses = " at=%s security=open ".formatted(node.endpoint());
+      Logs.flush();
       assertThat(lines)
           .filteredOn(line -> line.startsWith("INFO node-started node=" + id + " version="))
           .singleElement()
@@ -70,6 +74,7 @@ final class LifecycleLogTest {
           .contains(addresses)
           .doesNotContain("version=unknown");
     }
+    Logs.flush();
     assertThat(lines)
         .anyMatch(line -> line.matches("INFO node-stopped node=" + id + " uptime=\\d+s"));
   }
@@ -95,6 +100,7 @@ final class LifecycleLogTest {
                 Kringle.builder().seeds("127.0.0.1:1").set("start-timeout", "100ms").startAndWait())
         .isInstanceOf(KringleException.class);
 
+    Logs.flush();
     assertThat(lines).anyMatch(line -> line.matches("WARN node-failed .* reason=.*127.0.0.1:1.*"));
   }
 }

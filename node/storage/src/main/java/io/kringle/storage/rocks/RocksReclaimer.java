@@ -1,5 +1,6 @@
 package io.kringle.storage.rocks;
 
+import io.kringle.common.io.Logs;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Table;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Returns the space of deleted rows to a full disk. RocksDB flushes and compacts only as writes
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Called by one thread at a time. Compactions run in the background, at most half of the time.
  */
 final class RocksReclaimer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RocksReclaimer.class);
+  private static final Logger LOG = Logs.get(RocksReclaimer.class);
   private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long WATCHDOG_MILLIS = 10;
 

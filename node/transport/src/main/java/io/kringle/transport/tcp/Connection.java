@@ -4,6 +4,7 @@ import io.kringle.codec.GoAway;
 import io.kringle.codec.LivenessReply;
 import io.kringle.common.access.Grant;
 import io.kringle.common.io.ConnectionFailures;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links.SecureMessage;
@@ -29,13 +30,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One TCP connection to a peer: a handshake ({@link HandshakeHandler}), then frames. */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection extends ByteToMessageDecoder {
-  private static final Logger log = LoggerFactory.getLogger(Connection.class);
+  private static final Logger log = Logs.get(Connection.class);
 
   /** The state of a connection; it only moves down this list. */
   private enum Phase {

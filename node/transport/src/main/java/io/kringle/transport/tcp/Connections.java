@@ -9,6 +9,7 @@ import io.kringle.codec.UnknownType;
 import io.kringle.codec.WireMessages;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -28,7 +29,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds all connections of a transport, from the dial or accept to the close. It admits them within
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Confined to the event loop.
  */
 final class Connections implements ConnectionListener {
-  private static final Logger log = LoggerFactory.getLogger(Connections.class);
+  private static final Logger log = Logs.get(Connections.class);
 
   private static final int MAX_GRANTS = 16_384;
 

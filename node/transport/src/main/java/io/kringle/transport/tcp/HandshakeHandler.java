@@ -2,6 +2,7 @@ package io.kringle.transport.tcp;
 
 import io.kringle.codec.DuplicateRefused;
 import io.kringle.common.io.ConnectionFailures;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.AccessTokens.Verdict;
@@ -21,7 +22,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs the handshake of a connection. The dialling node sends a hello, after TLS if that is
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HandshakeHandler {
-  private static final Logger log = LoggerFactory.getLogger(HandshakeHandler.class);
+  private static final Logger log = Logs.get(HandshakeHandler.class);
 
   private final TransportContext context;
 

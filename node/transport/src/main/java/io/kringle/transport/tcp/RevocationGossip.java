@@ -2,6 +2,7 @@ package io.kringle.transport.tcp;
 
 import io.kringle.codec.CertificatesRevoked;
 import io.kringle.codec.RevocationsKnown;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator;
@@ -11,14 +12,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Spreads certificate revocations through the ring. Each node forwards new revocations, and two
  * nodes compare their sets when they connect, so a disconnected node catches up when it returns.
  */
 final class RevocationGossip {
-  private static final Logger log = LoggerFactory.getLogger(RevocationGossip.class);
+  private static final Logger log = Logs.get(RevocationGossip.class);
 
   /** The maximum number of revocations per message: about 150 kB. */
   private static final int MAX_PER_MESSAGE = 1_000;

@@ -6,6 +6,7 @@ import io.kringle.codec.LivenessProbe;
 import io.kringle.codec.MessageTooLargeException;
 import io.kringle.codec.UnknownType;
 import io.kringle.common.LogThrottle;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
@@ -39,7 +40,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends and receives a node's messages over TCP, on one event loop. All methods, and the {@link
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class TcpTransport {
-  private static final Logger log = LoggerFactory.getLogger(TcpTransport.class);
+  private static final Logger log = Logs.get(TcpTransport.class);
   private static final long MAX_TICK_MILLIS = 1000;
   private static final int MAX_TO_SELF = 10_000;
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);

@@ -6,6 +6,7 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Event;
@@ -32,7 +33,6 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers each message of a topic to one member of a consumer group. It runs on the leader of the
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class GroupDispatcher implements RelaySubscriber {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupDispatcher.class);
+  private static final Logger LOG = Logs.get(GroupDispatcher.class);
 
   /** The delay before a failed read or dead-letter publish is retried. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);

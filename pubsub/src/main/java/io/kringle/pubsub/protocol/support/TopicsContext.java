@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.Logs;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The dependencies shared by all topic components of a node. */
 public record TopicsContext(
@@ -33,7 +33,7 @@ public record TopicsContext(
     MessageChunks chunks,
     ChildSender children,
     CachedPayloads payloads) {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicsContext.class);
+  private static final Logger LOG = Logs.get(TopicsContext.class);
 
   public Peer self() {
     return ring.self();

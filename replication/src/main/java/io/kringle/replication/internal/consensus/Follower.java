@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.LogMessage;
@@ -15,11 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Handles AppendEntries as a Raft follower (Ongaro, Ousterhout 2014, figure 2). */
 public final class Follower {
-  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final Logger LOG = Logs.get(Follower.class);
 
   /**
    * A follower whose reads are slow acknowledges at most this many entries beyond its commit index.

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.io.Logs;
 import io.kringle.replication.internal.DoubtedMembers;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
@@ -24,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies after a restart that this node's disk has lost no acknowledged write. It asks its Raft
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * of its groups keeps a majority of voters with intact disks.
  */
 public final class DiskCheck implements ReplicationContext.PromiseGate {
-  private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
+  private static final Logger LOG = Logs.get(DiskCheck.class);
 
   /** The wait for more voters once a majority has replied; an election takes as long to start. */
   private static final Duration GRACE_PERIOD = Duration.ofMillis(200);

@@ -3,6 +3,7 @@ package io.kringle.replication.internal.group;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.BackupMessage;
@@ -21,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates an empty arc for a range that has lost all its replicas. The owner of the range's first
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * with this node as its only voter, and then splits and gains members like any other.
  */
 public final class EmptyArcs {
-  private static final Logger LOG = LoggerFactory.getLogger(EmptyArcs.class);
+  private static final Logger LOG = Logs.get(EmptyArcs.class);
   private static final AskOptions ONCE =
       new AskOptions(Duration.ofSeconds(1), Duration.ofSeconds(1));
 

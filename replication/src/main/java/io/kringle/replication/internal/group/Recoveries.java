@@ -4,6 +4,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.internal.ReplicationContext;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Forces an arc back into service after it has permanently lost its Raft majority. One replica
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * that may have more of the arc. One survey runs at a time.
  */
 public final class Recoveries {
-  private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
+  private static final Logger LOG = Logs.get(Recoveries.class);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(700);
   private static final int MAX_ATTEMPTS = 3;
 

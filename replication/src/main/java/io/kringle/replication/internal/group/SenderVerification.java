@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies that the sender of a message belongs to the Raft group that it addresses. Members of any
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Each arc has one lookup at a time, and there are at most {@value #MAX_LOOKUPS} in total.
  */
 public final class SenderVerification {
-  private static final Logger LOG = LoggerFactory.getLogger(SenderVerification.class);
+  private static final Logger LOG = Logs.get(SenderVerification.class);
 
   /** A live, reachable replica is not expected to miss this many elections. */
   static final long MAX_TERM_JUMP = 1L << 20;

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.common.Timer;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically compares hashes of the records of all replicas, at the leader (anti-entropy). A
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * one log entry and one message per member.
  */
 final class Auditor implements Audit.Judge {
-  private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
+  private static final Logger LOG = Logs.get(Auditor.class);
 
   /** The minimum time that members get to reply, however frequent the audits. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);

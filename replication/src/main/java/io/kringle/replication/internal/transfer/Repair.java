@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.transfer;
 
 import io.kringle.common.Timer;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 import io.kringle.replication.internal.Prefetch;
@@ -23,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a replica's corrupt or divergent records with copies from another replica.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * data, and the log says why.
  */
 public final class Repair {
-  private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
+  private static final Logger LOG = Logs.get(Repair.class);
   private static final int CHUNK_BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofMillis(300);
 

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.transfer;
 
+import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Follower;
@@ -14,7 +15,6 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Installs a snapshot of an arc's records. The sender keeps applying while it reads, so the
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * replica holds all records of its range up to the cursor and none after it.
  */
 public final class SnapshotReceiver {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+  private static final Logger LOG = Logs.get(SnapshotReceiver.class);
 
   private final Replica replica;
   private final ReplicationContext node;

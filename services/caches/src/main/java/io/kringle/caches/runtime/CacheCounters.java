@@ -2,14 +2,14 @@ package io.kringle.caches.runtime;
 
 import io.kringle.CacheStats;
 import io.kringle.common.RateLimiter;
+import io.kringle.common.io.Logs;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts the calls to one handle, and logs the values that are not stored. Thread-safe. */
 final class CacheCounters {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CacheCounters.class);
+  private static final Logger LOG = Logs.get(CacheCounters.class);
   private static final double WARNINGS_PER_SECOND = 1.0 / 60;
 
   final LongAdder remoteHits = new LongAdder();

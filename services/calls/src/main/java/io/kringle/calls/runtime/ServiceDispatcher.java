@@ -8,6 +8,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MemberOnly;
@@ -33,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches incoming requests to the application's services, and sends the responses.
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * handler starts after the caller is known to have given up.
  */
 final class ServiceDispatcher {
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceDispatcher.class);
+  private static final Logger LOG = Logs.get(ServiceDispatcher.class);
 
   /** The maximum number of substitutes that a rejection names. */
   private static final int OTHERS = 3;

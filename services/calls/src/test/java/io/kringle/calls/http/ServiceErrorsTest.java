@@ -14,6 +14,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.ServiceException;
+import io.kringle.common.io.Logs;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.fixtures.StreamWorker;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class ServiceErrorsTest extends GatewayFixture {
   void captureLog() {
     log.start();
     logger.setLevel(Level.TRACE);
+    Logs.flush();
     logger.addAppender(log);
   }
 
@@ -94,6 +96,7 @@ final class ServiceErrorsTest extends GatewayFixture {
     assertThat(json(response).path("code").asText()).isEqualTo("out-of-stock");
     assertThat(json(response).path("value").asText()).isEqualTo("{\"available\":2}");
 
+    Logs.flush();
     assertThat(log.list).isEmpty();
     assertThat(count("errors")).isEqualTo(errors + 2);
     assertThat(count("failures")).isEqualTo(failures);
@@ -143,6 +146,7 @@ final class ServiceErrorsTest extends GatewayFixture {
               KringleException.class,
               failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.REFUSED));
     }
+    Logs.flush();
     assertThat(log.list).hasSize(3);
     assertThat(count("failures")).isEqualTo(failures + 3);
   }

@@ -1,6 +1,7 @@
 package io.kringle.peers.runtime;
 
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import io.kringle.peers.protocol.PeerDirectory.Entry;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores remembered peers in a text file, which is replaced atomically. A line has the fields
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * that was never reached. The entries are only hints, so a damaged line is skipped.
  */
 final class PeerFile {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerFile.class);
+  private static final Logger LOG = Logs.get(PeerFile.class);
   private static final int MAX_BYTES = 4 << 20;
   private static final int FIRST_ADDRESS = 5;
 

@@ -1,6 +1,7 @@
 package io.kringle.peers.runtime;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.Logs;
 import io.kringle.peers.protocol.PeerDirectory.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -9,11 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes remembered peers off the event loop. Changes during a write share the next write. */
 final class PeerStore {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerStore.class);
+  private static final Logger LOG = Logs.get(PeerStore.class);
 
   private final PeerFile file;
   private final Executor writer;

@@ -10,6 +10,7 @@ import io.kringle.RetryAfterException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.NodeContext;
@@ -29,11 +30,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the tasks that this node receives from one queue, each on a handler thread. */
 final class LiveWorker implements Registration {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveWorker.class);
+  private static final Logger LOG = Logs.get(LiveWorker.class);
 
   private final CallQueue calls;
   private final KringleClock clock;

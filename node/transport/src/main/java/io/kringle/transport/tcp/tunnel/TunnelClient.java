@@ -1,6 +1,7 @@
 package io.kringle.transport.tcp.tunnel;
 
 import io.kringle.common.BoundedMap;
+import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a client to members, at their advertised addresses or else through an <em>entry
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * #MAX_MEMBERS} members. Each race belongs to a connection, and those are limited.
  */
 public final class TunnelClient {
-  private static final Logger log = LoggerFactory.getLogger(TunnelClient.class);
+  private static final Logger log = Logs.get(TunnelClient.class);
   private static final AttributeKey<Route> ROUTE =
       AttributeKey.valueOf(TunnelClient.class, "route");
   private static final int MAX_ENTRIES = 8;

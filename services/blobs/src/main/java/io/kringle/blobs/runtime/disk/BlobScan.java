@@ -3,6 +3,7 @@ package io.kringle.blobs.runtime.disk;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.io.Logs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the blobs of earlier runs in a directory. It deletes only what provably holds no blob: the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * cannot use is a stray file, which it keeps and logs.
  */
 final class BlobScan {
-  private static final Logger LOG = LoggerFactory.getLogger(BlobScan.class);
+  private static final Logger LOG = Logs.get(BlobScan.class);
   private static final Pattern OF_BLOB = Pattern.compile("([0-9a-f]{64})\\.(data|state|manifest)");
   private static final Pattern OF_OPERATION = Pattern.compile("[0-9a-f-]{36}\\.(tmp|pointer)");
 

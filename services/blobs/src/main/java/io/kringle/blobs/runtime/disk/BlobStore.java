@@ -6,6 +6,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.messages.Shards;
+import io.kringle.common.io.Logs;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the blobs of one node on disk.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * holds end.
  */
 public final class BlobStore implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
+  private static final Logger LOG = Logs.get(BlobStore.class);
 
   /** Changed only under the monitor, which is held while files are created or deleted. */
   private final NavigableMap<BlobId, BlobFile> files = new ConcurrentSkipListMap<>();

@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,6 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** File operations that the classes of the blob store share. All of them block. */
 final class FileIo {
@@ -34,7 +34,7 @@ final class FileIo {
 
   private static final int MAX_SIDE_FILE_BYTES = 1 << 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(FileIo.class);
+  private static final Logger LOG = Logs.get(FileIo.class);
 
   private FileIo() {}
 

@@ -1,10 +1,10 @@
 package io.kringle.blobs.runtime.disk;
 
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.io.Logs;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the marks of a copy: one byte each for the format version, "durable", "pinned" and
@@ -48,7 +48,7 @@ record StateFile(Path path, Manifest manifest) {
       marks.clear(SYNCED);
     }
     if (isDamaged) {
-      LoggerFactory.getLogger(StateFile.class)
+      Logs.get(StateFile.class)
           .warn(
               "{} was damaged or missing, and is rebuilt; the copy now counts as {}",
               path,

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the blobs of a node that has no data directory. A killed process cannot delete its
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>A directory is abandoned if it has a lock file that no process has locked.
  */
 final class TemporaryDirectory {
-  private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectory.class);
+  private static final Logger LOG = Logs.get(TemporaryDirectory.class);
   private static final String PREFIX = "kringle-blobs-";
   private static final String LOCK = "lock";
 

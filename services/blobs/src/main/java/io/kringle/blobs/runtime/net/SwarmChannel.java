@@ -6,6 +6,7 @@ import io.kringle.blobs.protocol.swarm.PeerSession;
 import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.Logs;
 import io.kringle.transport.tcp.SideConnections;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a session of the piece exchange to a Netty channel. An invalid frame closes the channel,
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection {
-  private static final Logger LOG = LoggerFactory.getLogger(SwarmChannel.class);
+  private static final Logger LOG = Logs.get(SwarmChannel.class);
   private static final int MAX_UNSENT_BYTES = 1 << 20;
 
   private final PieceTraffic traffic;

@@ -12,6 +12,7 @@ import io.kringle.blobs.runtime.disk.BlobFile.Hold;
 import io.kringle.blobs.runtime.disk.BlobStore;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.transport.tcp.SideConnections;
@@ -34,7 +35,6 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the blobs of a real node in files, and exchanges their pieces over side connections. The
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 // Justification: the ignored stages only release resources, or report through a blob's readers.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class SwarmEngine implements BlobEngine {
-  private static final Logger LOG = LoggerFactory.getLogger(SwarmEngine.class);
+  private static final Logger LOG = Logs.get(SwarmEngine.class);
 
   /** The number of pieces ahead of a waiting reader that are fetched first. */
   private static final int READ_AHEAD = 16;

@@ -12,6 +12,7 @@ import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.common.BackOff;
 import io.kringle.common.Timer;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -36,7 +37,6 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the piece exchange of a node on the blob event loop, to which it is confined.
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 // Justification: announcements and verifications are repeated, so their failures need no handling.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SwarmLoop implements SwarmHost {
-  private static final Logger LOG = LoggerFactory.getLogger(SwarmLoop.class);
+  private static final Logger LOG = Logs.get(SwarmLoop.class);
   private static final Duration IDLE = Duration.ofMinutes(5);
 
   /** Bounds the announcements of a node that stores many blobs in a short time. */
