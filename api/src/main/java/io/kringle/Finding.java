@@ -34,6 +34,8 @@ public enum Finding {
   CERTIFICATE_REFUSED,
   /** A client reaches no member. */
   CLIENT_DISCONNECTED,
+  /** The clock of a node differs from those of the other nodes. */
+  CLOCK_SKEW,
   /** A collection works again after a failure. */
   COLLECTION_RESUMED,
   /** A collection rejects requests, because its handler has failed. */

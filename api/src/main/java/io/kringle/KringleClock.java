@@ -27,8 +27,9 @@ public interface KringleClock {
   long nanos();
 
   /**
-   * Returns the time of day. It differs between nodes and may jump in either direction, so measure
-   * elapsed time with {@link #nanos}.
+   * Returns the time of day. That is the system clock, unless it differs by more than two seconds
+   * from the clocks of most neighbours, whose time then counts. It may jump in either direction, so
+   * measure elapsed time with {@link #nanos}.
    */
   Instant now();
 

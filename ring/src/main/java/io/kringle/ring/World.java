@@ -21,10 +21,16 @@ public interface World extends Scheduler {
   long clock();
 
   /**
-   * Returns the wall-clock time in milliseconds since 1970. It may jump in either direction and
+   * Returns the {@link TimeOfDay} in milliseconds since 1970. It may jump in either direction and
    * differs between nodes, so use it for calendar times only, never for durations.
    */
   long wallClock();
+
+  /**
+   * Passes the source of {@link #wallClock} to the code that compares it with other nodes. A real
+   * node does so at once, and a simulated one before the first clock is skewed.
+   */
+  default void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {}
 
   /**
    * Sends a message to a peer, in order and at most once. A loss, if detected, is reported to

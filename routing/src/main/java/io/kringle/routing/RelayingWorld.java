@@ -7,9 +7,11 @@ import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Resolver;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The world of the layers above the ring, whose messages pass through the {@link MessageRelay}. */
@@ -45,6 +47,11 @@ final class RelayingWorld implements World {
   @Override
   public long wallClock() {
     return world.wallClock();
+  }
+
+  @Override
+  public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
+    world.monitorTimeOfDay(monitor);
   }
 
   @Override

@@ -157,6 +157,15 @@ groups:
           summary: "Over 5 % of the operations of {{ $labels.job }} fail"
           description: "Run kringle status, and look at the outcomes on the dashboard."
 
+      - alert: KringleClockSkew
+        expr: abs(kringle_clock_skew_seconds) > 2
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from those of the other nodes"
+          description: "Synchronize its clock. Meanwhile it uses the time of its neighbours."
+
       - alert: KringleLogLinesDropped
         expr: increase(kringle_log_dropped_lines_total[10m]) > 0
         labels:

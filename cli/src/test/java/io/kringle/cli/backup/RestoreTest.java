@@ -46,6 +46,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,7 +157,7 @@ final class RestoreTest {
   private static Verdict connect(SimulatedRing<Kringle> ring, Tokens.Created token) {
     TokenService member = ring.node(1).feature(TokenService.class);
     return ring.get(
-        new ClientAuthenticator(member::verify, () -> 0)
+        new ClientAuthenticator(member::verify, () -> 0, InstantSource.system())
             .authenticateToken(token.text(), InetAddress.getLoopbackAddress()),
         MINUTE);
   }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,13 +16,15 @@ import java.util.function.Supplier;
 public final class Authenticator {
   private final Supplier<TokenSource> tokens;
   private final Optional<IssuedToken> local;
+  private final InstantSource clock;
   private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
   public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
-    this(tokens::source, local);
+    this(tokens::source, local, InstantSource.system());
   }
 
-  Authenticator(Supplier<TokenSource> tokens, Optional<IssuedToken> local) {
+  Authenticator(Supplier<TokenSource> tokens, Optional<IssuedToken> local, InstantSource clock) {
+    this.clock = clock;
     this.tokens = tokens;
     this.local = local;
   }
@@ -36,7 +38,7 @@ public final class Authenticator {
   public static Authenticator of(FrontendContext context) {
     return context.shared(
         Authenticator.class,
-        () -> new Authenticator(source(context), context.data().map(Authenticator::localToken)));
+        () -> new Authenticator(source(context), context.data().map(Authenticator::localToken), context.node().clock()::now));
   }
 
   /** A node may become a client after its front ends have started. */
@@ -127,7 +129,7 @@ public final class Authenticator {
         .thenApply(
             issued ->
                 issued
-                    .filter(known -> !known.isExpired(Instant.now()))
+                    .filter(known -> !known.isExpired(clock.instant()))
                     .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
                     .orElseGet(
                         () -> isRepeated ? new Verdict.Rejected(reason) : reject(reason, from)));
@@ -162,7 +164,7 @@ public final class Authenticator {
         .thenApply(
             issued ->
                 issued
-                    .filter(known -> known.grant().equals(grant) && !known.isExpired(Instant.now()))
+                    .filter(known -> known.grant().equals(grant) && !known.isExpired(clock.instant()))
                     .isPresent());
   }
 }

@@ -5,7 +5,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.access.Grant;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +29,7 @@ public final class ClientAuthenticator {
   private static final String UNKNOWN = "belongs to another ring, was revoked, or has expired";
 
   private final LongSupplier nanos;
+  private final InstantSource clock;
   private final VerifiedClaims claims;
   private final Authenticator authenticator;
   private final AuthFailureLog failures = AuthFailureLog.create();
@@ -43,11 +44,12 @@ public final class ClientAuthenticator {
 
   /** Creates an authenticator; {@code member} is as {@link TokenService#verify}. */
   public ClientAuthenticator(
-      Function<Claim, CompletionStage<Optional<byte[]>>> member, LongSupplier nanos) {
+      Function<Claim, CompletionStage<Optional<byte[]>>> member, LongSupplier nanos, InstantSource clock) {
+    this.clock = clock;
     this.nanos = nanos;
     VerifiedClaims source = new VerifiedClaims(member, nanos);
     claims = source;
-    authenticator = new Authenticator(() -> source, Optional.empty());
+    authenticator = new Authenticator(() -> source, Optional.empty(), clock);
   }
 
   /** Authenticates a token; fails if it cannot be looked up. */
@@ -121,8 +123,8 @@ public final class ClientAuthenticator {
     return inUse.values().stream().map(Use::grant).toList();
   }
 
-  private static boolean hasExpired(Grant grant) {
-    return grant.expires().filter(end -> !Instant.now().isBefore(end)).isPresent();
+  private boolean hasExpired(Grant grant) {
+    return grant.expires().filter(end -> !clock.instant().isBefore(end)).isPresent();
   }
 
   private synchronized void end(Grant grant) {

@@ -9,6 +9,7 @@ import io.kringle.common.access.Role;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ class ClientAuthenticatorTest {
   private final Map<String, byte[]> records = new HashMap<>();
   private boolean isDown;
   private long now;
-  private final ClientAuthenticator clients = new ClientAuthenticator(this::lookUp, () -> now);
+  private final ClientAuthenticator clients = new ClientAuthenticator(this::lookUp, () -> now, InstantSource.system());
 
   private CompletionStage<Optional<byte[]>> lookUp(Claim claim) {
     return isDown

@@ -77,6 +77,7 @@ public final class KringleSessionAutoConfiguration {
             environment.getProperty("server.servlet.session.timeout", "30m"));
     return new KringleSessionRepository(
         node.store(),
+        node.clock()::now,
         properties.namespace().isEmpty()
             ? environment.getProperty("spring.application.name", "application")
             : properties.namespace(),

@@ -36,9 +36,12 @@ public final class MembersFeature implements Feature {
         .add(293, NodeMessage.IdClaim.class)
         .add(294, NodeMessage.ReservedIds.class)
         .addCarried(295, NodeMessage.AssignId.class)
-        .addCarried(296, NodeMessage.AssignedId.class);
+        .addCarried(296, NodeMessage.AssignedId.class)
+        .addCarried(297, NodeMessage.ClockQuery.class)
+        .addCarried(298, NodeMessage.ClockReply.class);
     ClientMessage.register(schema);
     schema.allowFromAllClients(NodeMessage.MemberQuery.class);
+    schema.allowFromAllClients(NodeMessage.ClockQuery.class);
   }
 
   @Override

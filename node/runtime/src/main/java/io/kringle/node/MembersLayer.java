@@ -30,6 +30,7 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
@@ -73,6 +74,7 @@ final class MembersLayer implements Layer, RingListener {
   private Optional<Replication> replication = Optional.empty();
   private Optional<SecondRingRisk> secondRing = Optional.empty();
   private Optional<MemberMonitor> monitor = Optional.empty();
+  private Optional<ClockMonitor> clocks = Optional.empty();
 
   MembersLayer(LayerContext context) {
     this.context = context;
@@ -95,7 +97,13 @@ final class MembersLayer implements Layer, RingListener {
         .onDeliver(
             NodeMessage.MemberQuery.class,
             (delivery, query, responder) -> responder.reply(reply()));
+    context.world().monitorTimeOfDay(this::compareClocks);
     return this;
+  }
+
+  private void compareClocks(TimeOfDay time) {
+    clocks = Optional.of(new ClockMonitor(context, time));
+    clocks.get().start();
   }
 
   /** Registers the handlers that need the whole stack. */
@@ -326,6 +334,7 @@ final class MembersLayer implements Layer, RingListener {
   @Override
   public void health(HealthReport report) {
     secondRing.ifPresent(risk -> risk.health(report));
+    clocks.ifPresent(running -> running.health(report));
     if (monitor.filter(running -> running.size() >= KringleMembers.MAX_MEMBERS).isPresent()) {
       report.warning(
           Finding.MEMBER_LIST_PARTIAL,
@@ -337,6 +346,7 @@ final class MembersLayer implements Layer, RingListener {
   @Override
   public void metrics(MetricsSnapshot metrics) {
     metrics.gauge("members.monitored", monitor.map(MemberMonitor::size).orElse(0));
+    metrics.gauge("clock.skew.seconds", clocks.map(ClockMonitor::skewSeconds).orElse(0.0));
     clients.metrics(metrics);
     metrics.series("build.info", 1, "version", Release.VERSION);
   }

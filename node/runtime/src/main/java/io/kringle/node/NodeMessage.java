@@ -289,6 +289,12 @@ sealed interface NodeMessage extends Message {
   /** The reply to {@link AssignId}. */
   record AssignedId(Id id) implements NodeMessage {}
 
+  /** Asks a member for a {@link ClockReply}. */
+  record ClockQuery() implements NodeMessage {}
+
+  /** A member's system clock, in milliseconds since 1970. */
+  record ClockReply(long millis) implements NodeMessage {}
+
   /** Asks the owner of an id for the number of hops that this message took. */
   record CountHops() implements NodeMessage {}
 

@@ -312,6 +312,12 @@ public final class SimulatedRing<S> implements AutoCloseable {
     }
   }
 
+  /** Sets how far a node's system clock is ahead of the time of day. Zero corrects the clock. */
+  public void skew(int node, Duration offset) {
+    simulation.monitorClocks();
+    simulation.setTimeOfDay(member(node).id(), ahead.plus(offset));
+  }
+
   /** Sets the commit latency of a node's disk. Default: 1 ms. */
   public void slowDisk(int node, Duration time) {
     member(node).directory().records().delay(time);

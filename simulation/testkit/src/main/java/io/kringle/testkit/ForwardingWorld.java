@@ -7,8 +7,10 @@ import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Resolver;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -35,6 +37,11 @@ public class ForwardingWorld implements World {
   @Override
   public long wallClock() {
     return world.wallClock();
+  }
+
+  @Override
+  public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
+    world.monitorTimeOfDay(monitor);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Resolver;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +34,8 @@ public final class SimulatedNode {
   private final ConnectionHost host = new ConnectionHost();
   private @Nullable SimulatedConnections limited;
   private @Nullable Inbound stack;
+  private final TimeOfDay timeOfDay;
+  private Consumer<TimeOfDay> clockMonitor = unused -> {};
   private boolean up = true;
   private long sent;
   private long wakesAt;
@@ -41,6 +45,11 @@ public final class SimulatedNode {
     this.peer = peer;
     this.clock = clock;
     this.random = random;
+    timeOfDay = new TimeOfDay(() -> simulation.timeOfDay(peer.id()), () -> clock.at(simulation.now()));
+  }
+
+  void startClockMonitor() {
+    clockMonitor.accept(timeOfDay);
   }
 
   void assemble(Function<World, Inbound> assemble) {
@@ -255,7 +264,15 @@ public final class SimulatedNode {
 
     @Override
     public long wallClock() {
-      return simulation.timeOfDay(peer.id());
+      return timeOfDay.millis();
+    }
+
+    @Override
+    public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
+      clockMonitor = monitor;
+      if (simulation.monitorsClocks()) {
+        startClockMonitor();
+      }
     }
 
     @Override

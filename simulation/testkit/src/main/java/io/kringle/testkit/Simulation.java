@@ -40,6 +40,7 @@ public final class Simulation {
   private final UnaryOperator<Message> wire;
   private final EventCalendar events = new EventCalendar();
   private final Map<Id, SimulatedNode> nodes = new LinkedHashMap<>();
+  private boolean monitorsClocks;
   private final Map<Endpoint, SimulatedNode> listening = new LinkedHashMap<>();
   private final TraceHash trace = new TraceHash();
   private final Map<Id, Clock> clocks = new LinkedHashMap<>();
@@ -153,6 +154,18 @@ public final class Simulation {
   /** Sets the offset of a node's time of day. */
   public void setTimeOfDay(Id id, Duration aheadOfTrue) {
     ahead.put(id, aheadOfTrue.toMillis());
+  }
+
+  /** Makes the nodes compare their clocks from now on. Until then, a run is spared that traffic. */
+  public void monitorClocks() {
+    if (!monitorsClocks) {
+      monitorsClocks = true;
+      nodes.values().stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::startClockMonitor);
+    }
+  }
+
+  boolean monitorsClocks() {
+    return monitorsClocks;
   }
 
   /** Returns a node's time of day in milliseconds since 1970. */

@@ -226,6 +226,31 @@ final class ArchitectureTest {
         .check(KRINGLE);
   }
 
+  /**
+   * A node's own time of day ignores a wrong system clock. The exceptions implement that time, only
+   * label something with the date, or follow a protocol that prescribes the system clock.
+   */
+  @Test
+  void decisionsDoNotDependOnTheSystemClock() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("..cli..", "..bench..", "..samples..")
+        .and()
+        .haveNameNotMatching(
+            ".*[.](NodeRuntime|ActorWorld|SessionRecords|PublicIdentity|LocalToken|Exchange"
+                + "|Flood|GrpcWorld)([$].*)?")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "reads the system clock",
+                access ->
+                    access
+                        .getTarget()
+                        .getFullName()
+                        .matches("java.lang.System.currentTimeMillis.*|java.time.\\w+.now[(].*")))
+        .check(KRINGLE);
+  }
+
   /** These need the whole heap: to size the records, to offer it to handlers, or to pass it on. */
   private static final ArchRule BUDGETS_COME_FROM_ONE_TABLE =
       noClasses()

@@ -99,7 +99,7 @@ public final class TokenRoutes implements RouteProvider {
         .read(
             body -> {
               TokenJson.Creation json = RequestJson.parse(body, TokenJson.Creation.class);
-              Instant now = Instant.now();
+              Instant now = request.node().clock().now();
               Optional<Instant> expires =
                   expiry(request.caller(), json.expires().map(TokenRoutes::ttl), now);
               return tokens(request).issue(grant(json, expires), now);

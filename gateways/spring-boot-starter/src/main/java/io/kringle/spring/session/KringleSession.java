@@ -161,7 +161,8 @@ public final class KringleSession implements Session {
    * @throws KringleException if the store fails
    */
   @Override
-  public void setLastAccessedTime(Instant time) {
+  public void setLastAccessedTime(Instant systemTime) {
+    Instant time = records.fromSystemClock(systemTime);
     write(
         () -> {
           boolean isUrgent = !isNew && written.expiresSoonAfter(time);
@@ -192,7 +193,7 @@ public final class KringleSession implements Session {
 
   @Override
   public boolean isExpired() {
-    return locked(() -> state.isExpired());
+    return locked(() -> state.isExpired(records.now()));
   }
 
   /** Records that a request still uses the session. Skips a copy that another thread is writing. */

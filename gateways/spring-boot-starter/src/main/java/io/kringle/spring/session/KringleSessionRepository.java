@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class KringleSessionRepository
   /**
    * Creates a repository.
    *
+   * @param clock the time of day by which sessions expire, such as that of the node
    * @param namespace repositories with the same namespace share their sessions
    * @param timeout how long a new session lasts without a request, up to 100 years; zero or
    *     negative for ever
@@ -38,11 +40,12 @@ public final class KringleSessionRepository
    */
   public KringleSessionRepository(
       KringleStore store,
+      InstantSource clock,
       String namespace,
       Duration timeout,
       List<String> allowedPackages,
       ClassLoader loader) {
-    records = new SessionRecords(store, namespace);
+    records = new SessionRecords(store, clock, namespace);
     codec = new AttributeCodec(allowedPackages, loader);
     this.timeout = timeout;
   }
@@ -55,7 +58,7 @@ public final class KringleSessionRepository
 
   @Override
   public KringleSession createSession() {
-    Instant now = Instant.now();
+    Instant now = records.now();
     StoredSession empty = new StoredSession(now, now, timeout, Map.of(), "", Instant.EPOCH);
     return new KringleSession(records, codec, SessionRecords.newId(), empty, true);
   }

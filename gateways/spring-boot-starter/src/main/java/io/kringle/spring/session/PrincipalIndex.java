@@ -26,8 +26,8 @@ final class PrincipalIndex {
   }
 
   /** Keeps an entry for at least the given time. A concurrent, shorter extension cannot undo it. */
-  void extend(String principal, String id, Duration time) {
-    long until = Instant.now().plus(time).toEpochMilli();
+  void extend(String principal, String id, Duration time, Instant end) {
+    long until = end.toEpochMilli();
     byte[] entry = (id + " " + until).getBytes(StandardCharsets.UTF_8);
     store
         .update(

@@ -11,6 +11,7 @@ import io.kringle.WriteCondition;
 import io.kringle.common.Sha256;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
  * long as it can live. Thread-safe; all methods block.
  */
 final class SessionRecords {
+  private static final Duration MIN_CLOCK_ERROR = Duration.ofSeconds(2);
   private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
 
   /** Starts the record of an old id, which holds the hash of the next id and grants no access. */
@@ -41,13 +43,25 @@ final class SessionRecords {
   private static final Duration POINTER_LIFETIME = Duration.ofHours(1);
 
   private final KringleStore store;
+  private final InstantSource clock;
   private final String prefix;
   private final PrincipalIndex index;
 
-  SessionRecords(KringleStore store, String namespace) {
+  SessionRecords(KringleStore store, InstantSource clock, String namespace) {
+    this.clock = clock;
     this.store = store;
     prefix = ".session/" + namespace + "/";
     index = new PrincipalIndex(store, prefix + "user/");
+  }
+
+  Instant now() {
+    return clock.instant();
+  }
+
+  /** Converts a time that Spring has read from the system clock, in case that clock is wrong. */
+  Instant fromSystemClock(Instant time) {
+    Duration error = Duration.between(Instant.now(), now());
+    return error.abs().compareTo(MIN_CLOCK_ERROR) < 0 ? time : time.plus(error);
   }
 
   static String newId() {
@@ -161,8 +175,8 @@ final class SessionRecords {
 
   private Instant extendIndex(String id, StoredSession session) {
     Duration time = session.indexTime();
-    Instant until = Instant.now().plus(time);
-    index.extend(session.principal(), id, time);
+    Instant until = now().plus(time);
+    index.extend(session.principal(), id, time, until);
     return until;
   }
 
@@ -214,8 +228,8 @@ final class SessionRecords {
   }
 
   /** The store may remove an expired record late, so the session's own times count too. */
-  private static Optional<StoredSession> live(Optional<byte[]> value) {
-    return value.flatMap(StoredSession::decode).filter(session -> !session.isExpired());
+  private Optional<StoredSession> live(Optional<byte[]> value) {
+    return value.flatMap(StoredSession::decode).filter(session -> !session.isExpired(now()));
   }
 
   private static Update<byte[]> set(StoredSession session) {

@@ -67,8 +67,8 @@ record StoredSession(
         .orElse(MAX_TIMEOUT);
   }
 
-  boolean isExpired() {
-    return timeToLive().filter(time -> !Instant.now().isBefore(accessed.plus(time))).isPresent();
+  boolean isExpired(Instant now) {
+    return timeToLive().filter(time -> !now.isBefore(accessed.plus(time))).isPresent();
   }
 
   /** Returns whether less than half of the timeout is left at the given time. */

@@ -29,6 +29,9 @@ final class KringleSessionRepositoryTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Kringle NODE = Kringle.builder().set("store.timeout", "1m").startAndWait();
 
+  /** How far the time of the ring is ahead of the system clock. */
+  private Duration correction = Duration.ZERO;
+
   private final String namespace = UUID.randomUUID().toString();
   private final KringleSessionRepository sessions = repository(namespace, "io.kringle.spring");
 
@@ -41,7 +44,19 @@ final class KringleSessionRepositoryTest {
 
   private KringleSessionRepository repository(String name, String... packages) {
     return new KringleSessionRepository(
-        NODE.store(), name, HOUR, List.of(packages), getClass().getClassLoader());
+        NODE.store(), () -> Instant.now().plus(correction), name, HOUR, List.of(packages), getClass().getClassLoader());
+  }
+
+  @Test
+  void aSessionSurvivesARequestWhileTheSystemClockIsBehind() {
+    correction = Duration.ofDays(30);
+    String id = login();
+    KringleSession request = sessions.findById(id);
+    request.setLastAccessedTime(Instant.now());
+    sessions.save(request);
+
+    assertThat(request.isExpired()).isFalse();
+    assertThat(sessions.findById(id)).isNotNull();
   }
 
   private String login() {

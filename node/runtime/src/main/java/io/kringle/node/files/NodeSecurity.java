@@ -63,10 +63,11 @@ public final class NodeSecurity {
   /**
    * Loads the credentials.
    *
+   * @param clock decides which certificates are valid
    * @throws KringleException of kind {@code CANNOT_START} if a file is unusable, or if other
    *     machines could reach a node that has no certificate
    */
-  public NodeSecurity(NodeConfig config) {
+  public NodeSecurity(NodeConfig config, InstantSource clock) {
     this.config = config;
     files = new CredentialFiles(config);
     token = ClientToken.of(config, files.hasCertificate());
@@ -83,7 +84,7 @@ public final class NodeSecurity {
         new PeerAuthenticator(
             mode,
             () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read),
-            InstantSource.system());
+            clock);
     revocations = config.data().map(path -> new RevocationFile(path, identification));
     // Read now, so that an unusable file fails the start.
     token.ifPresent(any -> identification.credentials());

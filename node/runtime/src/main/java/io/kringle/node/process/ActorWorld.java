@@ -9,11 +9,13 @@ import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Resolver;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ final class ActorWorld implements World {
   private final RandomGenerator random;
   private final TcpTransport transport;
   private final EventLog events;
+  private final TimeOfDay timeOfDay;
   private final BootTimeClock clock =
       new BootTimeClock(System::nanoTime, System::currentTimeMillis);
   private long now = System.nanoTime();
@@ -35,7 +38,9 @@ final class ActorWorld implements World {
       ActorRef<ActorCommand> self,
       EventExecutor loop,
       RandomGenerator random,
-      TcpTransport transport) {
+      TcpTransport transport,
+      TimeOfDay timeOfDay) {
+    this.timeOfDay = timeOfDay;
     this.self = self;
     this.loop = loop;
     this.random = random;
@@ -61,7 +66,12 @@ final class ActorWorld implements World {
 
   @Override
   public long wallClock() {
-    return System.currentTimeMillis();
+    return timeOfDay.millis();
+  }
+
+  @Override
+  public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
+    monitor.accept(timeOfDay);
   }
 
   @Override

@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
  * A monotonic clock that includes the time for which the machine was suspended. The system's
  * monotonic clock ({@code CLOCK_MONOTONIC} on Linux) stops then, so a leader would trust an expired
  * lease. This clock therefore adds any forward jump of the wall clock between two readings. A
- * manual jump ends a lease early, which is safe. Thread-safe and lock-free.
+ * manual jump ends a lease early for its holder, which is safe; code that must wait for some time
+ * to pass also checks {@link io.kringle.ring.World#now}. Thread-safe and lock-free.
  */
 final class BootTimeClock {
   /** Smaller jumps are ticks or corrections of the wall clock, and are ignored. */

@@ -27,6 +27,7 @@ final class EventLog {
       Set.of(
           "node-dead",
           "node-failed",
+          "clock-skew",
           "stop-at-risk",
           "second-ring-risk",
           "id-not-assigned",

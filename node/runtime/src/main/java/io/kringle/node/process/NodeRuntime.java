@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.kringle.Finding;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.HealthReport;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.transport.tcp.SideConnections;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.channel.EventLoop;
@@ -36,6 +37,7 @@ final class NodeRuntime {
   private final EventLoopGroup group;
   private final ActorSystem<Void> system;
   private final EventLoopWatchdog watch = EventLoopWatchdog.ofProcess();
+  private final TimeOfDay timeOfDay = new TimeOfDay(System::currentTimeMillis, System::nanoTime);
   private final SideConnections sideConnections = new SideConnections();
 
   /** Runs the watchdog outside the loop. */
@@ -69,6 +71,10 @@ final class NodeRuntime {
   /** Returns the side connections, which each instance of the node attaches to its transport. */
   SideConnections sideConnections() {
     return sideConnections;
+  }
+
+  TimeOfDay timeOfDay() {
+    return timeOfDay;
   }
 
   EventLoopWatchdog watch() {

@@ -141,7 +141,8 @@ final class ProcessNode implements NodeInstance {
             security::token,
             InitialTokenImport.read(config.data()),
             this::call,
-            this::tokenRejected);
+            this::tokenRejected,
+            runtime.timeOfDay()::instant);
     security.identification().useTokens(tokens);
     transport =
         bind(
@@ -232,7 +233,7 @@ final class ProcessNode implements NodeInstance {
     node.complete(
         runtime.spawn(
             NodeActor.create(
-                self -> new ActorWorld(self, runtime.loop(), random, bound),
+                self -> new ActorWorld(self, runtime.loop(), random, bound, runtime.timeOfDay()),
                 world -> assemble(world, bound),
                 runtime.watch(),
                 () -> retired,

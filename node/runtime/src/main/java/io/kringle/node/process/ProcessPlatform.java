@@ -282,7 +282,7 @@ final class ProcessPlatform implements Platform {
 
     @Override
     public Instant now() {
-      return Instant.now();
+      return runtime.timeOfDay().instant();
     }
 
     @Override

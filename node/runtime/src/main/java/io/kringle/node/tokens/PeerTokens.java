@@ -11,6 +11,7 @@ import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.AccessTokens;
 import java.net.InetAddress;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,11 +40,12 @@ public final class PeerTokens implements AccessTokens {
       Supplier<Optional<String>> own,
       InitialTokens initial,
       Mailbox node,
-      BiConsumer<String, String> onRejected) {
+      BiConsumer<String, String> onRejected,
+      InstantSource clock) {
     this.self = self;
     this.own = own;
     this.onRejected = onRejected;
-    clients = new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime);
+    clients = new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime, clock);
   }
 
   /** Bypasses the queue of calls, so that a busy application does not keep clients out. */

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class GroupSecurityTest {
     mount(content);
     Map<String, String> settings =
         Map.of("security.credential", volume.resolve("credential").toString());
-    return new NodeSecurity(NodeConfig.load(Optional.empty(), settings));
+    return new NodeSecurity(NodeConfig.load(Optional.empty(), settings), InstantSource.system());
   }
 
   private void update(NodeSecurity node, String content) throws IOException {

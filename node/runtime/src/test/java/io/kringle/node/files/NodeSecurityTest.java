@@ -26,6 +26,7 @@ import java.nio.file.attribute.FileTime;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ class NodeSecurityTest {
     for (int i = 0; i < settings.length; i += 2) {
       all.put(settings[i], settings[i + 1]);
     }
-    return new NodeSecurity(NodeConfig.load(Optional.empty(), all));
+    return new NodeSecurity(NodeConfig.load(Optional.empty(), all), InstantSource.system());
   }
 
   private Path data() {

@@ -16,6 +16,7 @@ import io.kringle.ring.Id;
 import io.kringle.transport.identity.AccessTokens.Verdict;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class PeerTokensTest {
 
   private PeerTokens tokens(Id self, Optional<String> own, InitialTokens initial, int node) {
     return new PeerTokens(
-        self, () -> own, initial, step -> step.run(ring.stack(node)), (token, why) -> {});
+        self, () -> own, initial, step -> step.run(ring.stack(node)), (token, why) -> {}, InstantSource.system());
   }
 
   private Verdict verify(PeerTokens tokens, String presented, Id from) {

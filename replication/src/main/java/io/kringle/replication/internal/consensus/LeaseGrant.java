@@ -22,6 +22,9 @@ final class LeaseGrant {
   private boolean given;
   private long until;
 
+  /** The end by {@link World#now}, which a jump of the time of day does not advance. */
+  private long earliestEnd;
+
   /** The latest round in which the current leader was granted the lease. */
   private long round;
 
@@ -51,6 +54,8 @@ final class LeaseGrant {
   private void extend(long nanos) {
     long end = world.clock() + nanos;
     until = given && until - end > 0 ? until : end;
+    long earliest = world.now() + nanos;
+    earliestEnd = given && earliestEnd - earliest > 0 ? earliestEnd : earliest;
     given = true;
   }
 
@@ -64,6 +69,6 @@ final class LeaseGrant {
     boolean isHolder = holder.filter(each -> Configuration.same(each, candidate)).isPresent();
     return !given || isHolder
         ? Duration.ZERO
-        : Duration.ofNanos(Math.max(0, until - world.clock()));
+        : Duration.ofNanos(Math.max(0, Math.max(until - world.clock(), earliestEnd - world.now())));
   }
 }

@@ -34,6 +34,7 @@ public final class ChangeHistory {
 
   private static final int MAX_UNMERGED = 4 * MAX_HINTS;
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long MIN_LEAP_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int MAX_MARKS = 256;
 
   private final World world;
@@ -51,6 +52,9 @@ public final class ChangeHistory {
 
   private long interruptions;
 
+  /** How far {@link World#clock} was ahead of {@link World#now} at its latest reading. */
+  private long leadNanos;
+
   private record Slice(Arc arc, long begunAt, List<Hint> hints) {}
 
   private record Start(Arc arc, long since, long notedAt) {}
@@ -61,12 +65,26 @@ public final class ChangeHistory {
     this.world = world;
   }
 
+  /**
+   * The clock takes a jump of the time of day for a suspension, and leaps. Recent changes would
+   * then pass for old ones, so the history begins anew.
+   */
+  private long clock() {
+    long now = world.clock();
+    long before = leadNanos;
+    leadNanos = now - world.now();
+    if (leadNanos - before > MIN_LEAP_NANOS) {
+      interrupt(Arc.CIRCLE);
+    }
+    return now;
+  }
+
   /** Adds hints for changes that have just been applied. */
   public void add(Arc arc, List<Hint> hints) {
     if (hints.isEmpty()) {
       return;
     }
-    long now = world.clock();
+    long now = clock();
     Slice slice = newest.get(arc);
     if (slice == null || now - slice.begunAt() > SLICE_NANOS) {
       slice = new Slice(arc, now, new ArrayList<>());
@@ -84,29 +102,30 @@ public final class ChangeHistory {
   /** Notes that an arc's records have changed otherwise than by applying its log. */
   public void interrupt(Arc arc) {
     interruptions++;
-    starts.addFirst(new Start(arc, world.clock(), world.clock()));
+    starts.addFirst(new Start(arc, clock(), clock()));
     marks.keySet().removeIf(mark -> mark.arc().overlaps(arc));
   }
 
   /** Returns a callback that fills an arc's history from the reports of other replicas. */
   public Consumer<Report> filler(Arc arc) {
     long before = interruptions;
-    long askedAt = world.clock();
+    long askedAt = clock();
     return report -> {
-      long since = new TimedReport(report, askedAt, world.clock()).since(arc);
-      if (interruptions == before && world.clock() - since > span(arc)) {
+      long since = new TimedReport(report, askedAt, clock()).since(arc);
+      if (interruptions == before && clock() - since > span(arc)) {
         add(arc, report.hints());
-        starts.addFirst(new Start(arc, since, world.clock()));
+        starts.addFirst(new Start(arc, since, clock()));
       }
     };
   }
 
   /** Returns for how many nanoseconds, at most {@link #WINDOW}, an arc's history is complete. */
   private long span(Arc arc) {
+    long now = clock();
     long span = WINDOW.toNanos();
     for (Start start : starts) {
       if (start.arc().overlaps(arc)) {
-        span = Math.min(span, world.clock() - start.since());
+        span = Math.min(span, now - start.since());
       }
       if (start.arc().covers(arc)) {
         break;
@@ -137,7 +156,7 @@ public final class ChangeHistory {
 
   /** Notes an applied index, which helps {@link #skip} long after the hints have expired. */
   public void mark(Arc arc, long index) {
-    marks.putIfAbsent(new Mark(arc, index), world.clock());
+    marks.putIfAbsent(new Mark(arc, index), clock());
   }
 
   /**
@@ -148,6 +167,7 @@ public final class ChangeHistory {
    * @param applied the arc's applied index
    */
   public long skip(Arc arc, String prefix, long after, long lagNanos, long applied) {
+    long now = clock();
     long quiet = after;
     if (lagNanos <= span(arc)) {
       quiet =
@@ -157,7 +177,7 @@ public final class ChangeHistory {
               .reduce(applied, Math::min);
     }
     for (Map.Entry<Mark, Long> mark : marks.entrySet()) {
-      if (world.clock() - mark.getValue() > lagNanos && mark.getKey().arc().covers(arc)) {
+      if (now - mark.getValue() > lagNanos && mark.getKey().arc().covers(arc)) {
         quiet = Math.max(quiet, mark.getKey().index());
       }
     }
@@ -166,7 +186,7 @@ public final class ChangeHistory {
 
   /** Forgets what is older than the window. */
   public void expire() {
-    long now = world.clock();
+    long now = clock();
     while (!slices.isEmpty() && now - slices.element().begunAt() > WINDOW.toNanos() + SLICE_NANOS) {
       Slice expired = slices.remove();
       newest.remove(expired.arc(), expired);

@@ -314,6 +314,31 @@ final class SchedulesTest {
     assertThat(times()).doesNotHaveDuplicates().isSorted().hasSizeBetween(17, 19);
   }
 
+  /** Without a worker, the task that was added during the jump is left waiting for its date. */
+  @ParameterizedTest
+  @CsvSource({"P30D, nothing", "P30D, new leader", "PT5M, nothing", "-P30D, nothing"})
+  void cronResumesWithinOnePeriodAfterAClockJump(Duration jump, String event) {
+    put(Schedule.cron("* * * * *", "UTC"));
+    cluster.run(Duration.ofSeconds(1));
+    setClocks(jump);
+    cluster.run(Duration.ofSeconds(10));
+    setClocks(Duration.ZERO);
+    for (int i = 0; i < 20 && event.equals("new leader"); i++) {
+      cluster.collections.moveSome();
+    }
+    work();
+    cluster.run(MINUTE.multipliedBy(2));
+    assertThat(times()).contains("2026-01-01T00:01:00Z", "2026-01-01T00:02:00Z");
+  }
+
+  @Test
+  void puttingAScheduleAgainEndsItsWaitForAClockThatWasSetBack() {
+    Schedule schedule = Schedule.cron("* * * * *", "UTC");
+    put(schedule);
+    setClocks(Duration.ofMinutes(-5));
+    assertThat(put(schedule).next()).contains(Simulation.BEGIN.minus(Duration.ofMinutes(4)));
+  }
+
   @Test
   void skipsOccurrenceWhilePreviousTaskIsUnfinished() {
     takes = Duration.ofSeconds(25);

@@ -141,6 +141,7 @@ public final class LifecycleRun {
           case SCALE -> nodes::scale;
           case LEAVE_AND_RETURN -> nodes::leaveAndReturn;
           case REBALANCE -> new Rebalancing(context, fleet, terminal, operator, faults)::run;
+          case CLOCK_JUMP -> new ClockJump(context, fleet, terminal, operator)::run;
           case RESTORE -> backups::restore;
           case CHANGE_REPLICAS -> new ReplicaChange(context, fleet, terminal, operator)::run;
           case MERGE -> backups::merge;

@@ -22,6 +22,8 @@ enum Procedure {
   LEAVE_AND_RETURN,
   /** Moves nodes to other ids. */
   REBALANCE,
+  /** Lets the clocks of one node or of all nodes jump, and corrects them. */
+  CLOCK_JUMP,
   /** Takes a backup, destroys the ring, and restores the backup into a new one. */
   RESTORE,
   /** Takes a backup, and merges it after records were deleted by mistake. */

@@ -87,7 +87,8 @@ final class ScheduleChecker {
       checker.checkTime(run);
     }
     String other = byTime.putIfAbsent(run.time(), run.id());
-    if (other != null && !other.equals(run.id())) {
+    // After a correction of the clocks, a schedule runs again what it has run early.
+    if (areClocksRight && other != null && !other.equals(run.id())) {
       checker.violation(
           "a schedule added two tasks instead of one for its occurrence at "
               + Instant.ofEpochMilli(run.time()));

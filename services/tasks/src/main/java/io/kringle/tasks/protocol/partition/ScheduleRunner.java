@@ -54,6 +54,7 @@ final class ScheduleRunner {
   /** The schedules that were due but waiting for their previous task at the last tick. */
   private final Set<String> held = new TreeSet<>();
 
+  private final ClockCorrections corrections = new ClockCorrections();
   private long heapBytes;
 
   private record Entry(ScheduleState item, Recurrence times, long heapBytes) {}
@@ -134,6 +135,7 @@ final class ScheduleRunner {
 
   /** Stops at a rejected change, as each try reads a body. The next tick continues. */
   void tick() {
+    followClock();
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
     if (!due.isEmpty() && !loader.isLoaded(() -> prefetchDue(due), () -> {})) {
       return;
@@ -147,6 +149,25 @@ final class ScheduleRunner {
     for (Entry known : due.stream().sorted(mostOverdueFirst).toList()) {
       if (!expireIfLate(known.item().lastTask()) || !new Firing(known).make()) {
         return;
+      }
+    }
+  }
+
+  /** The new positions are not stored, because the next leader comes to the same result. */
+  private void followClock() {
+    corrections
+        .observe(partition.wallClock() - partition.now())
+        .ifPresent(wait -> List.copyOf(byName.values()).forEach(known -> rewind(known, wait)));
+  }
+
+  /** Makes a cron schedule continue from now, if it is further ahead than it may wait. */
+  private void rewind(Entry known, long maxWaitMillis) {
+    Recurrence times = known.times();
+    long now = partition.wallClock();
+    if (times.isByDate() && !(times instanceof Recurrence.Once)) {
+      long latest = times.next(now + maxWaitMillis);
+      if (latest != 0 && latest < known.item().next()) {
+        index(known.item().withPaused(known.item().isPaused(), times.next(now)), times);
       }
     }
   }
@@ -175,7 +196,16 @@ final class ScheduleRunner {
   }
 
   private boolean isLate(String task) {
-    return untilExpiry(task).filter(millis -> millis <= 0).isPresent();
+    return untilExpiry(task).filter(millis -> millis <= 0).isPresent() || isPremature(task);
+  }
+
+  /** Returns whether a task was added by a clock that was ahead, and now waits for its date. */
+  private boolean isPremature(String task) {
+    return partition
+        .positionOf(task)
+        .filter(position -> PartitionKeys.isByDate(position) && !partition.isClaimed(position))
+        .filter(position -> partition.untilDue(position) > ClockCorrections.SHORT_WAIT_MILLIS)
+        .isPresent();
   }
 
   /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */
@@ -320,6 +350,9 @@ final class ScheduleRunner {
       return Result.failed(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'");
     }
     Recurrence times = read.value();
+    followClock();
+    Optional.ofNullable(byName.get(request.name()))
+        .ifPresent(known -> rewind(known, ClockCorrections.SHORT_WAIT_MILLIS));
     Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
     Optional<ScheduleState> same =
         before.map(Entry::item).filter(item -> item.times().equals(request.times()));

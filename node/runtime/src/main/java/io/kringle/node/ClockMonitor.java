@@ -1,0 +1,181 @@
+package io.kringle.node;
+
+import io.kringle.DurationText;
+import io.kringle.Finding;
+import io.kringle.common.Result;
+import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.ring.Event;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.TimeOfDay;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Compares the system clock with those of the nearest members, and makes their median the node's
+ * {@link TimeOfDay}. Nodes exchange system clocks, never agreed times, so an error cannot outlive
+ * its cause. A member compares once a minute. Members and clients also compare every second while
+ * their own clock is off.
+ */
+final class ClockMonitor implements RingListener {
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final int PEERS_PER_SIDE = 2;
+  private static final long TOLERANCE_MILLIS = TimeOfDay.TOLERANCE.toMillis();
+
+  /** Bounds the error of a measurement, half its round trip, well below the tolerance. */
+  private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(1);
+
+  /** The end of the year 9999. */
+  private static final long MAX_MILLIS = 253_402_300_800_000L;
+
+  private final LayerContext context;
+  private final TimeOfDay time;
+
+  /** The other clocks of the current round, as their distances from the monotonic clock. */
+  private final List<Long> offsets = new ArrayList<>();
+
+  private int pending;
+  private long dueAtMillis;
+
+  /** Whether the latest round has found this node's clock wrong. */
+  private boolean isOff;
+
+  /** How far this node was ahead of the only other clock, if the two disagreed. */
+  private Optional<Long> disputeMillis = Optional.empty();
+
+  ClockMonitor(LayerContext context, TimeOfDay time) {
+    this.context = context;
+    this.time = time;
+  }
+
+  void start() {
+    time.agree(ownOffset());
+    dueAtMillis = time.monotonicMillis();
+    context.ring().listen(this);
+    context
+        .routing()
+        .onDeliver(
+            NodeMessage.ClockQuery.class,
+            (delivery, query, responder) ->
+                responder.reply(new NodeMessage.ClockReply(time.systemMillis())));
+    context.world().after(TICK, this::tick);
+  }
+
+  private long ownOffset() {
+    return time.systemMillis() - time.monotonicMillis();
+  }
+
+  private boolean isSkewed() {
+    return Math.abs(time.skewMillis()) > TOLERANCE_MILLIS;
+  }
+
+  @Override
+  public void joined() {
+    dueAtMillis = time.monotonicMillis();
+    compareIfDue();
+  }
+
+  @Override
+  public void arrived(Peer peer) {
+    dueAtMillis = time.monotonicMillis();
+  }
+
+  private void tick() {
+    compareIfDue();
+    context.world().after(TICK, this::tick);
+  }
+
+  /** A client has no period, since it would have to dial its leaves. */
+  private void compareIfDue() {
+    boolean isDue = !context.ring().self().isClient() && time.monotonicMillis() >= dueAtMillis;
+    if (pending > 0 || !(isDue || isOff || isSkewed() || disputeMillis.isPresent())) {
+      return;
+    }
+    dueAtMillis = time.monotonicMillis() + PERIOD.toMillis();
+    LeafSet leaves = context.ring().leafSet();
+    List<Peer> peers =
+        Stream.of(leaves.clockwise(), leaves.counterClockwise())
+            .flatMap(side -> side.stream().limit(PEERS_PER_SIDE))
+            .distinct()
+            .toList();
+    offsets.clear();
+    pending = peers.size();
+    if (peers.isEmpty()) {
+      conclude();
+    }
+    peers.forEach(this::ask);
+  }
+
+  private void ask(Peer peer) {
+    long sentAt = time.monotonicMillis();
+    context
+        .routing()
+        .ask(
+            peer,
+            new NodeMessage.ClockQuery(),
+            AskOptions.within(MAX_ROUND_TRIP),
+            result -> {
+              long roundTrip = time.monotonicMillis() - sentAt;
+              if (result instanceof Result.Ok<Message> ok
+                  && ok.value() instanceof NodeMessage.ClockReply reply
+                  && reply.millis() >= 0
+                  && reply.millis() < MAX_MILLIS
+                  && roundTrip <= MAX_ROUND_TRIP.toMillis()) {
+                offsets.add(reply.millis() - sentAt - roundTrip / 2);
+              }
+              if (--pending == 0 && !offsets.isEmpty()) {
+                conclude();
+              }
+            });
+  }
+
+  /** Of two medians, the one nearer to the previous agreement is the clock that has not jumped. */
+  private void conclude() {
+    long own = ownOffset();
+    long previous = own - time.skewMillis();
+    List<Long> all = Stream.concat(Stream.of(own), offsets.stream()).sorted().toList();
+    long lower = all.get((all.size() - 1) / 2);
+    long upper = all.get(all.size() / 2);
+    time.agree(Math.abs(lower - previous) <= Math.abs(upper - previous) ? lower : upper);
+    if (isSkewed() && !isOff) {
+      context.world().report(Event.of("clock-skew").with("ahead", time.skewMillis() + "ms"));
+    }
+    isOff = isSkewed();
+    disputeMillis =
+        Optional.of(offsets)
+            .filter(others -> others.size() == 1)
+            .map(others -> own - others.get(0))
+            .filter(ahead -> Math.abs(ahead) > TOLERANCE_MILLIS);
+  }
+
+  void health(HealthReport report) {
+    if (isOff && isSkewed()) {
+      report.action(
+          Finding.CLOCK_SKEW,
+          "the clock of this node is %s the other nodes, whose time it uses: synchronize its clock"
+              .formatted(describe(time.skewMillis())));
+    } else if (!isOff && disputeMillis.isPresent()) {
+      report.action(
+          Finding.CLOCK_SKEW,
+          "the clock of this node is %s the only other node that answers: synchronize both clocks"
+              .formatted(describe(disputeMillis.get())));
+    }
+  }
+
+  private static String describe(long aheadMillis) {
+    Duration rounded = Duration.ofSeconds(Math.round(Math.abs(aheadMillis) / 1e3));
+    return DurationText.of(rounded) + (aheadMillis > 0 ? " ahead of" : " behind");
+  }
+
+  double skewSeconds() {
+    return (isOff ? time.skewMillis() : disputeMillis.orElseGet(time::skewMillis)) / 1e3;
+  }
+}

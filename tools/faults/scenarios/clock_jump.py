@@ -1,0 +1,55 @@
+"""The clock of one node, and then those of all nodes, are 30 days ahead for a while."""
+import json
+from pathlib import Path
+
+from archive import CannotStart
+from load import Load
+from ring import check
+
+SCHEDULE = '/v1/queues/ticks/schedules/tick'
+
+
+def set_clock(node, offset):
+    """Replaces the file atomically, since the process reads it at any time."""
+    draft = node.ring.work / 'clock.draft'
+    draft.write_text(offset)
+    draft.replace(node.ring.work / f'{node.name}.clock')
+
+
+def run(ring):
+    library = next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'), None)
+    if not library:
+        raise CannotStart('libfaketime is missing: install the package faketime')
+    for node in ring.nodes:
+        set_clock(node, '+0')
+        node.environment = {'LD_PRELOAD': str(library), 'FAKETIME_TIMESTAMP_FILE': str(ring.work / f'{node.name}.clock'),
+                            'FAKETIME_CACHE_DURATION': '1', 'FAKETIME_DONT_FAKE_MONOTONIC': '1',
+                            'FAKETIME_FORCE_MONOTONIC_FIX': '0'}
+    ring.start()
+    off, other = ring.nodes[:2]
+    ring.call('PUT', f'{SCHEDULE}?cron=*+*+*+*+*&zone=UTC&overlaps', 'tick')
+    token = ring.call('POST', '/v1/tokens', json.dumps({'name': 'brief', 'roles': ['read'], 'expires': '1d'})).json()
+
+    def added():
+        return ring.call('GET', SCHEDULE).json()['added']
+
+    with Load(ring) as load:
+        set_clock(off, '+30d')
+        lines = ring.within(10, lambda: ring.findings('clock-skew', other), 'the status names the clock')
+        print(lines)
+        check(len(lines) == 1 and 'ahead' in lines[0], f'the status blames the wrong clock: {lines}')
+        ring.send('GET', '/v1/kv/absent', node=off, token=token['token'], expect=(404,))
+        load.await_progress()
+        load.finish()
+    before = added()
+    for node in ring.nodes:
+        set_clock(node, '+30d')
+    ring.within(70, lambda: added() > before and not ring.findings('clock-skew'), 'the ring follows the clocks')
+    for node in ring.nodes:
+        set_clock(node, '+0')
+    for node in ring.nodes:
+        ring.within(10, lambda: ring.send('GET', '/v1/kv/absent', node=node, token=token['token'],
+                                          expect=(401, 404)).status == 404, f'{node.name} accepts the token')
+    before = added()
+    ring.within(65, lambda: added() > before, 'the schedule resumes')
+    load.verify()
