@@ -38,7 +38,11 @@ public final class Authenticator {
   public static Authenticator of(FrontendContext context) {
     return context.shared(
         Authenticator.class,
-        () -> new Authenticator(source(context), context.data().map(Authenticator::localToken), context.node().clock()::now));
+        () ->
+            new Authenticator(
+                source(context),
+                context.data().map(Authenticator::localToken),
+                context.node().clock()::now));
   }
 
   /** A node may become a client after its front ends have started. */
@@ -164,7 +168,8 @@ public final class Authenticator {
         .thenApply(
             issued ->
                 issued
-                    .filter(known -> known.grant().equals(grant) && !known.isExpired(clock.instant()))
+                    .filter(
+                        known -> known.grant().equals(grant) && !known.isExpired(clock.instant()))
                     .isPresent());
   }
 }

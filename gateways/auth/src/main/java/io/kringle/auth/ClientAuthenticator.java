@@ -44,7 +44,9 @@ public final class ClientAuthenticator {
 
   /** Creates an authenticator; {@code member} is as {@link TokenService#verify}. */
   public ClientAuthenticator(
-      Function<Claim, CompletionStage<Optional<byte[]>>> member, LongSupplier nanos, InstantSource clock) {
+      Function<Claim, CompletionStage<Optional<byte[]>>> member,
+      LongSupplier nanos,
+      InstantSource clock) {
     this.clock = clock;
     this.nanos = nanos;
     VerifiedClaims source = new VerifiedClaims(member, nanos);

@@ -7,6 +7,7 @@ import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.common.access.Role;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member's copy of the {@linkplain InitialTokens initial} admin token, with which an operator
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class RecoveryTokens {
   static final String FILE = "recovery-tokens.jsonl";
 
-  private static final Logger LOG = LoggerFactory.getLogger(RecoveryTokens.class);
+  private static final Logger LOG = Logs.get(RecoveryTokens.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_SEARCHED = 100;
 

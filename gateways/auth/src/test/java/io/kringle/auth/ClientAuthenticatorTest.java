@@ -26,7 +26,8 @@ class ClientAuthenticatorTest {
   private final Map<String, byte[]> records = new HashMap<>();
   private boolean isDown;
   private long now;
-  private final ClientAuthenticator clients = new ClientAuthenticator(this::lookUp, () -> now, InstantSource.system());
+  private final ClientAuthenticator clients =
+      new ClientAuthenticator(this::lookUp, () -> now, InstantSource.system());
 
   private CompletionStage<Optional<byte[]>> lookUp(Claim claim) {
     return isDown

@@ -45,7 +45,8 @@ public final class SimulatedNode {
     this.peer = peer;
     this.clock = clock;
     this.random = random;
-    timeOfDay = new TimeOfDay(() -> simulation.timeOfDay(peer.id()), () -> clock.at(simulation.now()));
+    timeOfDay =
+        new TimeOfDay(() -> simulation.timeOfDay(peer.id()), () -> clock.at(simulation.now()));
   }
 
   void startClockMonitor() {

@@ -292,8 +292,7 @@ final class ArchitectureTest {
   private static final ArchRule OUTPUT_GOES_THROUGH_THE_LOG_QUEUE =
       noClasses()
           .that()
-          .haveNameNotMatching(
-              "io.kringle.(common.io.Logs|(cli|sim|workloads|bench|samples)[.].*)")
+          .haveNameNotMatching("io.kringle.(common.io.Logs|(cli|sim|workloads|bench|samples)[.].*)")
           .should()
           .accessTargetWhere(
               DescribedPredicate.describe(

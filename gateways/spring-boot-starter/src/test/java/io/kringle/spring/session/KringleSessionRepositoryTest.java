@@ -44,7 +44,12 @@ final class KringleSessionRepositoryTest {
 
   private KringleSessionRepository repository(String name, String... packages) {
     return new KringleSessionRepository(
-        NODE.store(), () -> Instant.now().plus(correction), name, HOUR, List.of(packages), getClass().getClassLoader());
+        NODE.store(),
+        () -> Instant.now().plus(correction),
+        name,
+        HOUR,
+        List.of(packages),
+        getClass().getClassLoader());
   }
 
   @Test

@@ -82,9 +82,7 @@ public final class NodeSecurity {
     inPublic = mode == Mode.PUBLIC ? Optional.of(publicIdentity()) : Optional.empty();
     identification =
         new PeerAuthenticator(
-            mode,
-            () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read),
-            clock);
+            mode, () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read), clock);
     revocations = config.data().map(path -> new RevocationFile(path, identification));
     // Read now, so that an unusable file fails the start.
     token.ifPresent(any -> identification.credentials());

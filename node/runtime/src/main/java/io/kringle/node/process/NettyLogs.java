@@ -25,7 +25,9 @@ final class NettyLogs extends InternalLoggerFactory {
     this.slf4j = slf4j;
   }
 
-  /** Affects the classes of Netty that are initialized later. Keeps an application's own factory. */
+  /**
+   * Affects the classes of Netty that are initialized later. Keeps an application's own factory.
+   */
   static void install() {
     if (getDefaultFactory() instanceof Slf4JLoggerFactory slf4j) {
       setDefaultFactory(new NettyLogs(slf4j));

@@ -45,7 +45,8 @@ public final class PeerTokens implements AccessTokens {
     this.self = self;
     this.own = own;
     this.onRejected = onRejected;
-    clients = new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime, clock);
+    clients =
+        new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime, clock);
   }
 
   /** Bypasses the queue of calls, so that a busy application does not keep clients out. */

@@ -54,7 +54,12 @@ final class PeerTokensTest {
 
   private PeerTokens tokens(Id self, Optional<String> own, InitialTokens initial, int node) {
     return new PeerTokens(
-        self, () -> own, initial, step -> step.run(ring.stack(node)), (token, why) -> {}, InstantSource.system());
+        self,
+        () -> own,
+        initial,
+        step -> step.run(ring.stack(node)),
+        (token, why) -> {},
+        InstantSource.system());
   }
 
   private Verdict verify(PeerTokens tokens, String presented, Id from) {

@@ -50,7 +50,8 @@ record ClockJump(
     fleet.members().stream()
         .filter(this::reportsSkew)
         .forEach(machine -> context.fail(machine + " reports a clock that is right"));
-    var unusedRemoval = terminal.insist("its removal", node -> queue(node).schedules().remove(NAME));
+    var unusedRemoval =
+        terminal.insist("its removal", node -> queue(node).schedules().remove(NAME));
     var unusedPurge = terminal.insist("the removal of its tasks", node -> queue(node).purge());
   }
 
@@ -69,7 +70,9 @@ record ClockJump(
   }
 
   private ScheduleStatus status() {
-    return terminal.insist("the schedule", node -> queue(node).schedules().find(NAME)).orElseThrow();
+    return terminal
+        .insist("the schedule", node -> queue(node).schedules().find(NAME))
+        .orElseThrow();
   }
 
   private static KringleQueue<String> queue(Kringle node) {
