@@ -7,10 +7,10 @@ import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.ServiceErrors;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
-import io.kringle.node.spi.json.ServiceErrors;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -16,7 +16,7 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.ServiceErrors;
+import io.kringle.node.spi.ServiceErrors;
 import io.kringle.peers.PeersConfig;
 import io.kringle.peers.messages.ChannelMessage.Handled;
 import io.kringle.peers.messages.ChannelMessage.Outcome;

@@ -1,11 +1,12 @@
-package io.kringle.node.spi.json;
+package io.kringle.node.spi;
 
 import io.kringle.KringleException;
 import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadTypes;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
