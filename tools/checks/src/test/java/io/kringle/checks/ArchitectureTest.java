@@ -228,7 +228,7 @@ final class ArchitectureTest {
 
   /**
    * A node's own time of day ignores a wrong system clock. The exceptions implement that time, only
-   * label something with the date, or follow a protocol that prescribes the system clock.
+   * label something with the date, or judge times that other programs read from their own clocks.
    */
   @Test
   void decisionsDoNotDependOnTheSystemClock() {
@@ -238,7 +238,7 @@ final class ArchitectureTest {
         .and()
         .haveNameNotMatching(
             ".*[.](NodeRuntime|ActorWorld|SessionRecords|PublicIdentity|LocalToken|Exchange"
-                + "|Flood|GrpcWorld)([$].*)?")
+                + "|Flood|GrpcWorld|Renewals)([$].*)?")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -161,8 +161,11 @@ public final class KringleSession implements Session {
    * @throws KringleException if the store fails
    */
   @Override
-  public void setLastAccessedTime(Instant systemTime) {
-    Instant time = records.fromSystemClock(systemTime);
+  public void setLastAccessedTime(Instant time) {
+    touch(records.fromSystemClock(time));
+  }
+
+  private void touch(Instant time) {
     write(
         () -> {
           boolean isUrgent = !isNew && written.expiresSoonAfter(time);
@@ -200,9 +203,9 @@ public final class KringleSession implements Session {
   void keepAlive() {
     if (lock.tryLock()) {
       try {
-        Instant now = Instant.now();
+        Instant now = records.now();
         if (now.isAfter(state.accessed().plus(ACCESS_PRECISION))) {
-          setLastAccessedTime(now);
+          touch(now);
         }
       } finally {
         lock.unlock();
