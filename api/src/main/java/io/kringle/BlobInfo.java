@@ -10,8 +10,8 @@ import java.util.List;
  * @param length in bytes
  * @param pieces the number of pieces; zero for an empty blob
  * @param copies the number of durable copies that exist on live nodes, as far as the ring knows. In
- *     the result of a put, it is below {@code wantedCopies} only if the ring has fewer members, or
- *     an earlier put asked for more
+ *     the result of a put, it is below {@code wantedCopies} only if the ring has fewer members, a
+ *     member is down and the put named no number, or an earlier put asked for more
  * @param wantedCopies the number of durable copies that the ring maintains if it has enough nodes
  * @param created when the blob was first stored
  * @param names the names that hold this id, sorted

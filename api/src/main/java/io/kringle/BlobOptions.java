@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * @param name the name that is moved to the blob once the blob is stored
  * @param expectedId the id that the name must still hold; if empty, the name always moves
  * @param copies the number of nodes that keep the blob, from 1 to {@link #MAX_COPIES}; if empty,
- *     the setting {@code kringle.blobs.copies}
+ *     the setting {@code kringle.blobs.copies}, of which a majority suffices while members are down
  */
 public record BlobOptions(Optional<String> name, Optional<String> expectedId, OptionalInt copies) {
   /** The maximum number of durable copies of a blob. */

@@ -41,10 +41,12 @@ public interface KringleBlobs {
    * copies but not lower it.
    *
    * @return completes when the requested number of nodes have all pieces on disk, or all nodes of a
-   *     smaller ring, which {@link BlobInfo#copies} then shows. Fails with {@code UNAVAILABLE} if
-   *     too many members are dead or stopped, {@code INVALID} if the file cannot be read, {@code
-   *     CORRUPT} if it changes while it is read, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code
-   *     REFUSED} if the name does not hold the expected id
+   *     smaller ring. Unless the options name a number, a majority suffices while members are dead
+   *     or stopped. {@link BlobInfo#copies} shows the copies made. Fails with {@code UNAVAILABLE}
+   *     if too many members are dead or stopped, {@code OVERLOADED} if it has waited too long
+   *     behind other puts, {@code INVALID} if the file cannot be read, {@code CORRUPT} if it
+   *     changes while it is read, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code REFUSED} if the
+   *     name does not hold the expected id
    */
   KringleFuture<BlobInfo> put(Path file, BlobOptions options);
 

@@ -53,7 +53,8 @@ public final class BlobCommand {
               names = "--copies",
               paramLabel = "N",
               description =
-                  "The number of durable copies, 1 to 16. Default: the setting blobs.copies.")
+                  "The number of durable copies, 1 to 16. Default: the setting blobs.copies, or a"
+                      + " majority of that while nodes are down.")
           Optional<Integer> copies)
       throws IOException {
     copies.ifPresent(count -> ArgumentChecks.parsed(() -> BlobOptions.DEFAULT.copies(count)));
@@ -76,7 +77,7 @@ public final class BlobCommand {
     node.print(blob, blob.id());
     if (blob.copies() < blob.wantedCopies()) {
       System.err.printf(
-          "note: the blob has only %s, one on each node; it gets the others when nodes join%n",
+          "note: the blob has only %s; it gets the others when nodes return or join%n",
           copies(blob));
     }
   }

@@ -64,7 +64,7 @@ class PacedOperationsTest {
               "TopicSubscription"),
           "the receiver admits it",
           List.of("KringleService", "KringleServices", "KringlePeers.connect", "PeerChannel"),
-          "a simulated ring has no blobs",
+          "a simulated ring has no blobs; WaitingTransfersTest covers them",
           List.of("KringleBlobs"));
 
   private final Map<String, String> violations = new TreeMap<>();

@@ -52,10 +52,12 @@ final class NodeMoverTest {
   private void assertStays(String reason) {
     assertThat(status().state()).isEqualTo(State.FAILED);
     assertThat(status().detail()).contains(reason);
-    assertThat(status().arcs()).isPositive();
     assertThat(ring.node(1).id()).isEqualTo(before);
     assertThat(ring.node(1).members().self().state()).isEqualTo(RingMember.State.UP);
     assertThat(leases().isHeld).isFalse();
+    // The arcs did not wait for the other data, and return when the notice of the leave expires.
+    ring.run(30);
+    assertThat(status().arcs()).isPositive();
   }
 
   @ParameterizedTest

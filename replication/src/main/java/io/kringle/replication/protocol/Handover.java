@@ -12,7 +12,9 @@ import io.kringle.replication.messages.stored.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Takes a node out of its Raft groups: for a restart, or for good. */
 public final class Handover {
@@ -101,15 +103,20 @@ public final class Handover {
    *
    * @param forced whether to leave even if arcs would have too few replicas
    * @param within the positive timeout, after which the node stays
+   * @param obstacle why the node must still wait although it has no replica left, if it must
    * @param done the number of replicas that no other node can take; or {@code TIMEOUT}, {@code
    *     REFUSED} if too few nodes remain, {@code CLOSED} after {@link #cancelLeave}, {@code
    *     OVERLOADED} if the node is already leaving
    */
-  public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
+  public void leave(
+      boolean forced,
+      Duration within,
+      Supplier<Optional<String>> obstacle,
+      Consumer<Result<Integer>> done) {
     if (decommission.isInFlight()) {
       done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is already leaving"));
     } else {
-      decommission.begin(forced, within, done);
+      decommission.begin(forced, within, obstacle, done);
     }
   }
 

@@ -10,6 +10,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.UnavailableArc;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,12 +23,15 @@ final class HandoverTest {
   private static final int ARCS_OF_THREE_NODES = 4;
 
   private static Result<Integer> leave(Cluster.Node node, boolean forced) {
-    return node.call(done -> node.replication.handover().leave(forced, WITHIN, done));
+    return node.call(
+        done -> node.replication.handover().leave(forced, WITHIN, Optional::empty, done));
   }
 
   private static Cluster.Answer<Integer> beginLeaving(Cluster.Node node, boolean forced) {
     Cluster.Answer<Integer> answer = new Cluster.Answer<>();
-    node.later(Duration.ZERO, () -> node.replication.handover().leave(forced, WITHIN, answer));
+    node.later(
+        Duration.ZERO,
+        () -> node.replication.handover().leave(forced, WITHIN, Optional::empty, answer));
     return answer;
   }
 

@@ -194,14 +194,14 @@ final class FuzzedRing {
     Peer self = hostile.get(0);
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
     Optional<Id> catalog = Optional.of(Shards.collection(Shards.of(blob.id())));
-    BlobMessage.Put put = new BlobMessage.Put(self, blob.id(), 1, Optional.of("blob"));
+    BlobMessage.Put put = new BlobMessage.Put(self, blob.id(), 1, false, Optional.of("blob"));
     learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
-    learn(new BlobMessage.AwaitCopies(put), catalog);
+    learn(new BlobMessage.AwaitCopies(put, false), catalog);
     learn(new BlobMessage.Publish(put), catalog);
     BlobMessage.Intent stay = BlobMessage.Intent.STAY;
     BlobMessage.Stamp stamp = new BlobMessage.Stamp(1, 1, 0);
     learn(new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
-    learn(new BlobMessage.Heartbeat(self, 1, stay), catalog);
+    learn(new BlobMessage.Heartbeat(self, 1, stay, false), catalog);
     var move = new BlobMessage.MoveName("blob", false, Optional.empty(), Optional.of(blob.id()));
     learn(move, Optional.of(Shards.collection(Shards.of("blob"))));
     learn(new BlobMessage.NameBlob(self, 1, blob.id(), "blob", false, Optional.empty()), catalog);

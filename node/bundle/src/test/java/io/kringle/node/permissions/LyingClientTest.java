@@ -425,7 +425,7 @@ class LyingClientTest {
     BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
     Id catalog = Shards.collection(Shards.of(id));
     Liar liar = ring.liar(grant(ADMIN, OWN));
-    BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, Optional.of(OWN));
+    BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, false, Optional.of(OWN));
     var move = new BlobMessage.MoveName(OWN, false, Optional.empty(), Optional.of(id));
 
     assertFails(Failure.Kind.NOT_FOUND, liar.ask(catalog, new BlobMessage.Publish(put)));

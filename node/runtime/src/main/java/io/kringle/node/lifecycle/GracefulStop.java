@@ -63,11 +63,11 @@ final class GracefulStop {
     }
     mode = Optional.of(wanted);
     deadline = world.now() + within.toNanos();
+    layers.all().forEach(Layer::prepareStop);
     if (leaves()) {
       layers.all().forEach(layer -> layer.setLeaving(true));
       replication.handover().handOver(this::awaitLayers);
     } else {
-      layers.all().forEach(Layer::prepareStop);
       replication.handover().prepareRestart(this::awaitLayers);
     }
   }
@@ -79,7 +79,7 @@ final class GracefulStop {
   private void awaitLayers() {
     List<String> pending = new ArrayList<>();
     for (Layer layer : layers.all()) {
-      (leaves() ? layer.pendingHandOver() : layer.pendingStop()).ifPresent(pending::add);
+      layer.pendingStop().ifPresent(pending::add);
       if (leaves() && replication.handover().hasStayingPeer()) {
         layer.lastCopies().ifPresent(what -> pending.add("the last copies of some " + what));
       }

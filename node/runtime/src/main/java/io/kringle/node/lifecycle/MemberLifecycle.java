@@ -20,11 +20,12 @@ import java.util.function.Consumer;
  * leave, after whose failure the node stays. A stop cancels a leave. Used in steps of the node.
  */
 public final class MemberLifecycle implements Lifecycle {
+  private final World world;
   private final Ring ring;
   private final Replication replication;
   private final Layers layers;
   private final Consumer<RingMember.State> states;
-  private final LayerHandOver handOver;
+
   private final GracefulStop stopping;
   private boolean recovered;
   private boolean hasLeft;
@@ -46,7 +47,7 @@ public final class MemberLifecycle implements Lifecycle {
     this.replication = replication;
     this.layers = layers;
     this.states = states;
-    handOver = new LayerHandOver(world, layers);
+    this.world = world;
     stopping = new GracefulStop(world, replication, layers, stopWithin);
   }
 
@@ -161,16 +162,15 @@ public final class MemberLifecycle implements Lifecycle {
             done.accept(result);
           }
         };
-    handOver.begin(
-        forced,
-        within,
-        result -> result.proceed(ended, left -> replication.handover().leave(forced, left, ended)));
+    layers.all().forEach(layer -> layer.setLeaving(true));
+    LayerHandOver others = new LayerHandOver(world, layers, forced, within, world.now());
+    replication.handover().leave(forced, within, others::obstacle, ended);
   }
 
   @Override
   public void stay() {
     if (!stopping.hasBegun()) {
-      handOver.cancel();
+
       replication.handover().cancelLeave();
     }
   }

@@ -22,9 +22,9 @@ public interface Layer {
   default void unreachable(Peer peer, String reason) {}
 
   /**
-   * Names, in the plural, what a starting member must store outside the arcs and is still
-   * receiving. The node becomes ready only when this is empty, and never asks again. The layer must
-   * not wait for anything that may never come.
+   * Names, in the plural, what a starting member, or the ring around it, must store outside the
+   * arcs and is still receiving. The node becomes ready only when this is empty, and never asks
+   * again. The layer must not wait for anything that may never come.
    */
   default Optional<String> pendingStart() {
     return Optional.empty();
@@ -40,7 +40,7 @@ public interface Layer {
 
   /**
    * Names, in the plural, what the layer stores outside the arcs and has not yet handed over. A
-   * leaving node waits until this is empty.
+   * node that is told to leave waits until this is empty, while it hands over its arcs.
    */
   default Optional<String> pendingHandOver() {
     return Optional.empty();
@@ -60,14 +60,16 @@ public interface Layer {
   }
 
   /**
-   * Called once when a member begins a stop in which it keeps its place, while it still serves. The
-   * node may never return, so the layer makes sure that what it stores outside the arcs survives.
+   * Called once when a member begins a stop, while it still serves, and before {@link #setLeaving}
+   * if the stop leaves. The node may never return, so the layer makes sure that what it stores
+   * outside the arcs survives.
    */
   default void prepareStop() {}
 
   /**
    * Names, in the plural, what the absence of this node would put at risk, and other nodes are
-   * about to take over. After {@link #prepareStop}, the node waits until this is empty.
+   * about to take over. A stopping node waits until this is empty, whether it keeps its place or
+   * leaves. A stop has little time, so the ring restores the remaining copies afterwards.
    */
   default Optional<String> pendingStop() {
     return Optional.empty();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Removes this node from its Raft groups permanently. It repeatedly announces the departure to all
@@ -34,6 +35,7 @@ public final class Decommission {
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private Optional<Consumer<Result<Integer>>> done = Optional.empty();
+  private Supplier<Optional<String>> obstacle = Optional::empty;
   private boolean forced;
   private boolean hasLeft;
   private long deadline;
@@ -60,10 +62,16 @@ public final class Decommission {
    *
    * @param force whether to continue when too few other nodes remain. Each replica is still handed
    *     over, so the last node of a ring cannot leave
+   * @param other why the node must still wait although it has no replica left, if it must
    * @param whenDone the number of replicas that no other node could take; {@code TIMEOUT}, or
    *     {@code REFUSED} if too few nodes remain
    */
-  public void begin(boolean force, Duration within, Consumer<Result<Integer>> whenDone) {
+  public void begin(
+      boolean force,
+      Duration within,
+      Supplier<Optional<String>> other,
+      Consumer<Result<Integer>> whenDone) {
+    obstacle = other;
     isStopping = false;
     start(force, within, whenDone);
   }
@@ -74,6 +82,7 @@ public final class Decommission {
    */
   public void beginStop(Runnable whenDone) {
     isStopping = true;
+    obstacle = Optional::empty;
     possibleAt = node.world.now();
     start(true, node.config.stop().within(), result -> whenDone.run());
   }
@@ -121,7 +130,7 @@ public final class Decommission {
       refuse(
           "Cannot leave: this node has set data aside, of which it may have the only copy. Save"
               + " it and discard it, as 'kringle status' describes.");
-    } else if (groups.isEmpty()) {
+    } else if (groups.isEmpty() && obstacle.get().isEmpty()) {
       end(Result.ok(0));
     } else if (alone && groups.values().stream().allMatch(this::isOnlyMember)) {
       refuse(
@@ -133,13 +142,12 @@ public final class Decommission {
       announceToAll();
       refuse("no other node can take the replicas over");
     } else if (node.world.now() >= deadline) {
-      end(
-          Result.failed(
-              Failure.Kind.TIMEOUT,
-              "Timed out while leaving the ring: "
-                  + groups.size()
-                  + " arcs (key ranges) were not yet handed over to other nodes"
-                  + (alone ? ", of which none is reachable." : ".")));
+      String arcs =
+          groups.size()
+              + " arcs (key ranges) were not yet handed over to other nodes"
+              + (alone ? ", of which none is reachable." : ".");
+      String reason = groups.isEmpty() ? obstacle.get().orElse(arcs) : arcs;
+      end(Result.failed(Failure.Kind.TIMEOUT, "Timed out while leaving the ring: " + reason));
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
       announceToAll();

@@ -29,9 +29,10 @@ public sealed interface BlobMessage extends Message {
   /**
    * Describes a put, which is a {@link BeginPut}, some {@link AwaitCopies}, and a {@link Publish}.
    *
+   * @param acceptsMajority whether a majority of the copies suffices while members are absent
    * @param name the name that a {@link NameBlob} will then give to the blob
    */
-  record Put(Peer origin, BlobId id, int copies, Optional<String> name) {
+  record Put(Peer origin, BlobId id, int copies, boolean acceptsMajority, Optional<String> name) {
     public Put {
       Ranges.within("copies", copies, 1, BlobOptions.MAX_COPIES);
       name.ifPresent(CatalogItem::checkName);
@@ -55,8 +56,12 @@ public sealed interface BlobMessage extends Message {
     }
   }
 
-  /** Keeps a put alive, and asks whether it has its durable copies. */
-  record AwaitCopies(Put put) implements BlobMessage, LeaderRequest<Outcome> {}
+  /**
+   * Keeps a put alive, and asks whether it has its durable copies.
+   *
+   * @param hasFailed whether the origin has given up instead, so that the copies can be freed
+   */
+  record AwaitCopies(Put put, boolean hasFailed) implements BlobMessage, LeaderRequest<Outcome> {}
 
   /** Makes the blob visible, if the put has its durable copies. */
   record Publish(Put put) implements BlobMessage, LeaderRequest<Publication>, ChargedRequest {
@@ -244,8 +249,13 @@ public sealed interface BlobMessage extends Message {
    */
   record Stamp(long session, long sequence, long leaderToken) {}
 
-  /** Renews a node's reports to the addressed shard, and to the next ones of its arc. */
-  record Heartbeat(Peer node, long session, Intent intent)
+  /**
+   * Renews a node's reports to the addressed shard, and to the next ones of its arc.
+   *
+   * @param isWaiting whether the node waits for the shards: to stop, or else, having started
+   *     without copies, to become ready
+   */
+  record Heartbeat(Peer node, long session, Intent intent, boolean isWaiting)
       implements BlobMessage, LeaderRequest<HeartbeatAck> {}
 
   /**
@@ -254,12 +264,16 @@ public sealed interface BlobMessage extends Message {
    *
    * @param known the shards that have a report of this session
    * @param waiting the shards that wait for a report
+   * @param lacking for a waiting node, the shards with a blob that lacks copies: a majority if the
+   *     node stops, and otherwise any that the blob can get
    */
-  record HeartbeatAck(int lastShard, Bytes known, Bytes waiting) implements BlobMessage {
+  record HeartbeatAck(int lastShard, Bytes known, Bytes waiting, Bytes lacking)
+      implements BlobMessage {
     public HeartbeatAck {
       Shards.check(lastShard);
       Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, known.size());
       Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, waiting.size());
+      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, lacking.size());
     }
   }
 
@@ -326,7 +340,7 @@ public sealed interface BlobMessage extends Message {
       DELETED,
       /** The first put of the blob is running. */
       PUT_RUNNING,
-      /** The first put of the blob is known to have failed. */
+      /** The first put of the blob is known to have failed, or does without this stopping node. */
       PUT_FAILED,
       /** The catalog knows nothing about the blob, and may have lost its entry. */
       UNLISTED

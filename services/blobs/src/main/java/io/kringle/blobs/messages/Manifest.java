@@ -6,12 +6,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The length of a blob, its piece size, and the SHA-256 of each piece. Instances are immutable.
  *
  * <p>The encoding is the length (8 bytes), the piece size (4 bytes), both big-endian, and the
  * hashes in order. The length determines the piece size, so equal content has one id.
+ *
+ * <p>The manifest of a small blob may also carry the content, which follows the hashes and is no
+ * part of the id. A node that has such a manifest needs no download.
  */
 public final class Manifest {
   /** The length of a piece's hash in bytes. */
@@ -22,6 +26,9 @@ public final class Manifest {
 
   /** The maximum number of pieces of a blob. */
   public static final int MAX_PIECES = (int) (KringleBlobs.MAX_LENGTH / MAX_PIECE_SIZE);
+
+  /** The maximum length of a blob whose manifest carries its content; less than one piece. */
+  public static final int MAX_INLINE_BYTES = 4 << 10;
 
   private static final int MIN_PIECE_SIZE = 16 << 10;
   private static final int HEADER = Long.BYTES + Integer.BYTES;
@@ -34,7 +41,11 @@ public final class Manifest {
   private final int pieceSize;
   private final BlobId id;
 
-  private Manifest(byte[] encoded, long length) {
+  /** The verified content; empty unless this manifest carries it. */
+  private final byte[] inline;
+
+  private Manifest(byte[] encoded, long length, byte[] inline) {
+    this.inline = inline;
     this.encoded = encoded;
     this.length = length;
     this.pieceSize = pieceSizeFor(length);
@@ -52,23 +63,54 @@ public final class Manifest {
     }
     ByteBuffer out = ByteBuffer.allocate(HEADER + hashes.length);
     out.putLong(length).putInt(pieceSizeFor(length)).put(hashes);
-    return new Manifest(out.array(), length);
+    return new Manifest(out.array(), length, new byte[0]);
   }
 
   /**
-   * Decodes an untrusted manifest.
+   * Decodes an untrusted manifest, with or without content.
    *
    * @throws IllegalArgumentException if the bytes are not the manifest of the expected blob
    */
   public static Manifest decode(BlobId expected, byte[] bytes) {
     if (bytes.length >= HEADER) {
-      Manifest manifest =
-          of(ByteBuffer.wrap(bytes).getLong(), Arrays.copyOfRange(bytes, HEADER, bytes.length));
-      if (manifest.id.equals(expected) && Arrays.equals(manifest.encoded, bytes)) {
-        return manifest;
+      long length = ByteBuffer.wrap(bytes).getLong();
+      int end = Math.min(bytes.length, HEADER + piecesFor(length) * HASH_BYTES);
+      Manifest manifest = of(length, Arrays.copyOfRange(bytes, HEADER, end));
+      if (manifest.id.equals(expected) && Arrays.equals(manifest.encoded, 0, end, bytes, 0, end)) {
+        return end == bytes.length
+            ? manifest
+            : manifest.withContent(Arrays.copyOfRange(bytes, end, bytes.length));
       }
     }
     throw new IllegalArgumentException("the manifest does not match the blob id " + expected);
+  }
+
+  /**
+   * Returns this manifest with the content of its blob.
+   *
+   * @throws IllegalArgumentException if the bytes are not the content, or the blob cannot be inline
+   */
+  public Manifest withContent(byte[] content) {
+    byte[] copy = content.clone();
+    if (!canBeInline() || copy.length != length || !matches(0, newDigest().digest(copy))) {
+      throw new IllegalArgumentException("the content does not match the blob id " + id);
+    }
+    return new Manifest(encoded, length, copy);
+  }
+
+  /** Returns a manifest that is cheap to keep in memory. */
+  public Manifest withoutContent() {
+    return inline.length == 0 ? this : new Manifest(encoded, length, new byte[0]);
+  }
+
+  /** Returns whether the blob has content, and so little that its manifest can carry it. */
+  public boolean canBeInline() {
+    return length > 0 && length <= MAX_INLINE_BYTES;
+  }
+
+  /** Returns the only piece of the blob, if this manifest carries it. */
+  public Optional<ByteBuffer> content() {
+    return inline.length == 0 ? Optional.empty() : Optional.of(ByteBuffer.wrap(inline.clone()));
   }
 
   /** Returns the piece size for a blob: a power of two from 16 KiB to 16 MiB. */
@@ -129,6 +171,6 @@ public final class Manifest {
 
   /** Returns the encoding, which has at most 129 KiB. */
   public byte[] encode() {
-    return encoded.clone();
+    return ByteBuffer.allocate(encoded.length + inline.length).put(encoded).put(inline).array();
   }
 }

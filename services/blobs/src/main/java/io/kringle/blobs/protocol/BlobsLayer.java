@@ -120,7 +120,9 @@ public final class BlobsLayer implements Layer, RingListener {
 
   @Override
   public Optional<String> pendingStart() {
-    return reporter.filter(CopyReporter::awaitsFirstCopies).map(each -> "durable copies of blobs");
+    return reporter
+        .filter(CopyReporter::awaitsFirstCopies)
+        .map(each -> "durable copies of blobs, or other nodes are still making theirs");
   }
 
   @Override

@@ -74,10 +74,11 @@ public final class CatalogClient {
       Manifest manifest,
       Instant created,
       int copies,
+      boolean acceptsMajority,
       Optional<String> name,
       Optional<BlobId> expected,
       Consumer<Result<BlobInfo>> done) {
-    Put put = new Put(self.get(), manifest.id(), copies, name);
+    Put put = new Put(self.get(), manifest.id(), copies, acceptsMajority, name);
     store(new BeginPut(put, Bytes.of(manifest.encode()), created.toEpochMilli()), expected, done);
   }
 
@@ -94,9 +95,13 @@ public final class CatalogClient {
               if (hasFailed(result, Failure.Kind.NOT_FOUND)) {
                 // The blob was deleted meanwhile, or a new leader needs to see the manifest.
                 store(begin, expected, done);
-              } else {
-                done.accept(result);
+                return;
               }
+              if (!result.isOk()) {
+                // If this request fails too, the entry expires.
+                request(put.id(), new BlobMessage.AwaitCopies(put, true)).start(freed -> {});
+              }
+              done.accept(result);
             });
   }
 
@@ -118,7 +123,7 @@ public final class CatalogClient {
   }
 
   private Async<Found> awaitCopies(Put put, Optional<BlobId> expected) {
-    return request(put.id(), new BlobMessage.AwaitCopies(put))
+    return request(put.id(), new BlobMessage.AwaitCopies(put, false))
         .then(stored -> stored.isApplied() ? publish(put, expected) : awaitCopies(put, expected));
   }
 

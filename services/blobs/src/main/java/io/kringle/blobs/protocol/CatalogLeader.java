@@ -180,7 +180,7 @@ final class CatalogLeader implements ServiceState {
       table.unsettled().add(put.id());
       return Optional.empty();
     }
-    reports.firstPutBegan(put.id());
+    reports.firstPutSeen(put.id());
     return table.add(manifest, request.createdMillis(), PENDING);
   }
 
@@ -195,9 +195,17 @@ final class CatalogLeader implements ServiceState {
 
   void awaitCopies(BlobMessage.AwaitCopies request, OpenRequest<Outcome> open) {
     Put put = request.put();
+    if (request.hasFailed()) {
+      withdraw(put);
+      open.respond(NO);
+      return;
+    }
     if (table.get(put.id()).isEmpty() || !hasBegun(put)) {
       open.complete(notFound(put.id().hex()));
       return;
+    }
+    if (table.get(put.id()).filter(Entry::isPublished).isEmpty()) {
+      reports.firstPutSeen(put.id());
     }
     supervisor.placement(put.id()).putPolled(put);
     open.hold(put.id(), () -> reviewPut(put, open));
@@ -210,17 +218,34 @@ final class CatalogLeader implements ServiceState {
     supervisor.review(put.id());
   }
 
+  /** Frees the copies of a failed first put. Another put of the same content begins again. */
+  private void withdraw(Put put) {
+    Entry entry = table.entries().get(put.id());
+    if (entry != null && !entry.isPublished() && hasBegun(put)) {
+      reports.firstPutSeen(put.id());
+      if (!context.isAwaited(put.id()) && table.remove(put.id()).isEmpty()) {
+        supervisor.removed(entry);
+      }
+    }
+  }
+
+  private boolean isStored(Entry entry, Put put) {
+    return supervisor
+        .placement(put.id())
+        .isStored(entry, put, () -> supervisor.candidates(put.id()));
+  }
+
   /** Responds to a put that has its copies, or cannot get them. */
   private void reviewPut(Put put, OpenRequest<Outcome> open) {
     Entry entry = table.entries().get(put.id());
     if (entry == null) {
       open.complete(notFound(put.id().hex()));
-    } else if (supervisor.placement(put.id()).isStored(entry, put.copies())) {
+    } else if (isStored(entry, put)) {
       open.respond(YES);
     } else {
       supervisor
           .candidates(put.id())
-          .flatMap(nearby -> supervisor.placement(put.id()).obstacle(entry, put.copies(), nearby))
+          .flatMap(nearby -> supervisor.placement(put.id()).obstacle(entry, put, nearby))
           .ifPresent(
               failure -> {
                 open.complete(Result.failed(failure));
@@ -235,7 +260,7 @@ final class CatalogLeader implements ServiceState {
     if (entry == null || !hasBegun(put)) {
       return notFound(put.id().hex());
     }
-    if (!supervisor.placement(put.id()).isStored(entry, put.copies())) {
+    if (!isStored(entry, put)) {
       return Result.ok(PENDING);
     }
     Entry published = entry.withCopies(Math.max(entry.copies(), put.copies()));

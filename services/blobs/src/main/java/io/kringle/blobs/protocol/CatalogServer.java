@@ -5,6 +5,7 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.HeartbeatAck;
+import io.kringle.blobs.messages.BlobMessage.Intent;
 import io.kringle.blobs.messages.BlobMessage.Listing;
 import io.kringle.blobs.messages.BlobMessage.Lookup;
 import io.kringle.blobs.messages.BlobMessage.MoveName;
@@ -55,8 +56,8 @@ final class CatalogServer {
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** Bounds the work of a tick while very many blobs lack copies. */
-  private static final int MAX_REVIEWS_PER_TICK = 2 * Shards.COUNT;
+  /** Bounds the work of a tick while very many blobs lack copies, beyond one review per shard. */
+  private static final int MAX_REVIEWS_PER_TICK = Shards.COUNT / 2;
 
   /** Keeps a page within one message, at three bytes per character. */
   private static final int MAX_PAGE_NAME_CHARS = 200_000;
@@ -148,7 +149,7 @@ final class CatalogServer {
     forEach(CopySupervisor::noteAbsentHolders);
     long busy =
         leaders.loaded().stream().filter(each -> !each.table().unsettled().isEmpty()).count();
-    int share = (int) (MAX_REVIEWS_PER_TICK / Math.max(1, busy));
+    int share = (int) Math.max(1, MAX_REVIEWS_PER_TICK / Math.max(1, busy));
     forEach(supervisor -> supervisor.reviewUnsettled(share));
     if (hasBlobs()) {
       startTicking();
@@ -274,12 +275,24 @@ final class CatalogServer {
     Run run = runFrom(addressed, Shards.COUNT - 1);
     BitSet known = new BitSet();
     BitSet waiting = new BitSet();
+    BitSet lacking = new BitSet();
+    boolean isWaiting = heartbeat.isWaiting() && !heartbeat.node().isClient();
+    if (isWaiting && heartbeat.intent() == Intent.STAY) {
+      nodes.newcomerWaits();
+    }
+
     for (CatalogLeader each : run.states()) {
-      each.heartbeat(heartbeat, each.shard() - addressed.shard(), known, waiting);
+      int bit = each.shard() - addressed.shard();
+      each.heartbeat(heartbeat, bit, known, waiting);
+      lacking.set(
+          bit, isWaiting && !each.table().isEmpty() && each.supervisor().lacksCopies(heartbeat));
     }
     return Result.ok(
         new HeartbeatAck(
-            run.lastShard(), Bytes.of(known.toByteArray()), Bytes.of(waiting.toByteArray())));
+            run.lastShard(),
+            Bytes.of(known.toByteArray()),
+            Bytes.of(waiting.toByteArray()),
+            Bytes.of(lacking.toByteArray())));
   }
 
   private void list(

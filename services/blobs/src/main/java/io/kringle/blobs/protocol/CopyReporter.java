@@ -4,8 +4,12 @@ import io.kringle.Finding;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
+import io.kringle.blobs.messages.BlobMessage.Instructions;
 import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.Shards;
+import io.kringle.common.Alarm;
+import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
@@ -20,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -37,9 +42,20 @@ final class CopyReporter implements Heartbeats.Listener {
   /** The interval of the heartbeats to a distant shard that counts on no copy of this node. */
   private static final long CACHE_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
+  /**
+   * A change of leaders asks for hundreds of reports. Sent at once, they would queue in front of
+   * records until they time out and are repeated.
+   */
+  private static final int MAX_REPORTS = 16;
+
+  /** A report gives up its slot after this time, so that an unavailable arc blocks no other. */
+  private static final Duration SLOT_TIME = Duration.ofMillis(250);
+
+  private final Slots reports = new Slots(MAX_REPORTS);
   private final LayerContext node;
   private final NodeStates nodes;
   private final Heartbeats heartbeats;
+  private final AwaitedRepairs repairs;
   private final Map<Integer, ShardReporter> shards = new TreeMap<>();
   private final long startedAt;
 
@@ -82,7 +98,9 @@ final class CopyReporter implements Heartbeats.Listener {
     limits = Duties.Limits.create(new CopyShares(store, this::bytesForCaches));
     session = world.random().nextLong();
     startedAt = world.now();
-    heartbeats = new Heartbeats(catalog, () -> new Heartbeat(self(), session, intent), this);
+    repairs = new AwaitedRepairs(world);
+    heartbeats =
+        new Heartbeats(catalog, () -> new Heartbeat(self(), session, intent, isWaiting()), this);
     isMember = !node.ring().self().isClient();
     hasReconciled = !isMember;
   }
@@ -122,6 +140,28 @@ final class CopyReporter implements Heartbeats.Listener {
     shard(shard).prompt();
   }
 
+  void send(int shard, Report report, Consumer<Result<Instructions>> done) {
+    if (intent != Intent.STAY) {
+      // A departing node needs fresh responses from all its shards at one time.
+      catalog.report(shard, report).start(done);
+      return;
+    }
+    reports.submit(
+        release -> {
+          Alarm slot = new Alarm(world, release);
+          slot.within(SLOT_TIME);
+          catalog
+              .report(shard, report)
+              .start(
+                  result -> {
+                    if (slot.isSet()) {
+                      slot.within(Duration.ZERO);
+                    }
+                    done.accept(result);
+                  });
+        });
+  }
+
   /** Reports the changes of the disk now. */
   void reportChanges() {
     reportChanges(() -> {});
@@ -147,6 +187,9 @@ final class CopyReporter implements Heartbeats.Listener {
       hasListed = true;
       unreconciled.or(changed);
       unasked.or(nearbyShards());
+      if (changed.isEmpty()) {
+        repairs.begin(unasked);
+      }
       reporters.forEach(ShardReporter::prompt);
     } else {
       reporters.forEach(ShardReporter::reportChanges);
@@ -158,7 +201,10 @@ final class CopyReporter implements Heartbeats.Listener {
     timer.cancel();
     noteFirstCopies();
     if (!isErased) {
-      boolean isUrgent = isMember && isActive() && (!hasReconciled || intent != Intent.STAY);
+      boolean isUrgent =
+          isMember
+              && isActive()
+              && (!hasReconciled || repairs.isWaiting() || intent != Intent.STAY);
       timer = world.after(isUrgent ? SHORT_INTERVAL : BlobsConfig.REPORT_INTERVAL, this::tick);
       // A heartbeat must not renew the report on a disk that cannot be checked.
       reportChanges(() -> heartbeats.send(dueShards()));
@@ -171,6 +217,7 @@ final class CopyReporter implements Heartbeats.Listener {
    */
   private BitSet dueShards() {
     BitSet due = (BitSet) unasked.clone();
+    due.or(repairs.shards());
     if (owesIntent) {
       due.or(nearbyShards());
       owesIntent = intent != Intent.STAY;
@@ -227,6 +274,23 @@ final class CopyReporter implements Heartbeats.Listener {
     }
   }
 
+  @Override
+  public void answered(Heartbeat waiting, int shard, boolean lacksCopies) {
+    if (waiting.intent() == Intent.STAY) {
+      repairs.answered(shard, lacksCopies);
+    } else if (shards.containsKey(shard)) {
+      shard(shard).stopAnswered(lacksCopies);
+    }
+  }
+
+  private boolean isWaiting() {
+    return switch (intent) {
+      case STAY -> !repairs.shards().isEmpty();
+      case STOP -> any(ShardReporter::awaitsConsent);
+      case LEAVE -> false;
+    };
+  }
+
   /** Notes that a shard has answered a report. */
   void reconciled(int shard) {
     if (unreconciled.get(shard)) {
@@ -247,13 +311,14 @@ final class CopyReporter implements Heartbeats.Listener {
   }
 
   /**
-   * Returns whether a starting node has yet to learn or to download its copies. It waits neither
-   * for a silent catalog, as during a restore, nor for a download that has failed once. A node that
-   * is alone has nothing to download.
+   * Returns whether a starting node has yet to learn or to download its copies, or awaits the
+   * repairs of others. It waits neither for a silent catalog, as during a restore, nor for a
+   * download that has failed once. A node that is alone has nothing to download.
    */
   boolean awaitsFirstCopies() {
     noteFirstCopies();
-    return hasNeighbours() && (hasReconciled ? !hasFirstCopies : isProgressing());
+    return hasNeighbours()
+        && (repairs.isWaiting() || (hasReconciled ? !hasFirstCopies : isProgressing()));
   }
 
   private void noteFirstCopies() {
@@ -261,8 +326,8 @@ final class CopyReporter implements Heartbeats.Listener {
   }
 
   void setLeaving(boolean isLeaving) {
-    // A leave that is cancelled by a stop must not take back the stop.
-    if (isLeaving || intent == Intent.LEAVE) {
+    // A stop has no time to hand everything over, and is never taken back.
+    if (intent != Intent.STOP && (isLeaving || intent == Intent.LEAVE)) {
       announce(isLeaving ? Intent.LEAVE : Intent.STAY);
     }
   }

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Keeps the wanted number of durable copies of a shard's blobs, during one term of its leader. It
@@ -117,6 +118,22 @@ final class CopySupervisor {
         }
       }
     }
+  }
+
+  /** Returns whether a node must wait before it stops, or a newcomer before it is ready. */
+  boolean lacksCopies(BlobMessage.Heartbeat waiting) {
+    noteAbsentHolders();
+    Stream<Entry> unsettled = table.unsettled().stream().flatMap(id -> table.get(id).stream());
+    if (waiting.intent() != BlobMessage.Intent.STAY) {
+      return unsettled.anyMatch(
+          entry -> !entry.isPublished() || !placement(entry.id()).hasMajority(entry));
+    }
+    // Until the newcomer is a leaf, the blobs seem to have all copies that they can get.
+    return nodes.isGone(waiting.node())
+        || unsettled
+            .filter(Entry::isPublished)
+            .anyMatch(
+                entry -> placement(entry.id()).isRepairing(entry, () -> candidates(entry.id())));
   }
 
   /** Adds the blobs that lack anything to a census. */

@@ -33,6 +33,9 @@ final class Heartbeats {
 
     /** Learns whether a shard has a report of this node, and whether it waits for another. */
     void acknowledged(int shard, boolean isKnown, boolean isWaiting);
+
+    /** Learns whether a node that has sent a waiting heartbeat must still wait for a shard. */
+    void answered(Heartbeat waiting, int shard, boolean lacksCopies);
   }
 
   Heartbeats(CatalogClient catalog, Supplier<Heartbeat> heartbeat, Listener listener) {
@@ -54,12 +57,13 @@ final class Heartbeats {
 
   private void sendInOrder(List<Integer> shards) {
     if (!shards.isEmpty()) {
+      Heartbeat sent = heartbeat.get();
       catalog
-          .heartbeat(shards.get(0), heartbeat.get())
+          .heartbeat(shards.get(0), sent)
           .start(
               result -> {
                 if (result instanceof Result.Ok<HeartbeatAck> ok) {
-                  acknowledged(shards, ok.value());
+                  acknowledged(shards, sent, ok.value());
                 } else {
                   failed(shards);
                 }
@@ -67,15 +71,19 @@ final class Heartbeats {
     }
   }
 
-  private void acknowledged(List<Integer> shards, HeartbeatAck ack) {
+  private void acknowledged(List<Integer> shards, Heartbeat sent, HeartbeatAck ack) {
     int first = shards.get(0);
     int last = Math.max(first, ack.lastShard());
     arcEnds.clear(first, last);
     arcEnds.set(last);
     BitSet known = BitSet.valueOf(ack.known().array());
     BitSet waiting = BitSet.valueOf(ack.waiting().array());
+    BitSet lacking = BitSet.valueOf(ack.lacking().array());
     for (int shard = first; shard <= last; shard++) {
       listener.acknowledged(shard, known.get(shard - first), waiting.get(shard - first));
+      if (sent.isWaiting()) {
+        listener.answered(sent, shard, lacking.get(shard - first));
+      }
     }
     sendInOrder(retain(shards, shard -> shard > last));
   }

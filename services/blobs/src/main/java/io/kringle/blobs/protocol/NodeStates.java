@@ -10,6 +10,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Tells the catalog's leader which nodes belong to the ring, are there, and intend to stay. */
@@ -30,6 +31,9 @@ final class NodeStates {
   private final BoundedMap<Id, Long> unreachableAt = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
   private final BoundedMap<Peer, Long> departedAt = new BoundedMap<>(BlobMessage.MAX_PEERS);
 
+  /** When a newcomer last said that it waits for the repairs. */
+  private OptionalLong newcomerAt = OptionalLong.empty();
+
   private record Announcement(long incarnation, Intent intent, long at) {}
 
   NodeStates(LayerContext node) {
@@ -44,6 +48,21 @@ final class NodeStates {
       Announcement now = new Announcement(sender.incarnation(), intent, node.world().now());
       intents.putNewest(sender.id(), now);
     }
+  }
+
+  void newcomerWaits() {
+    newcomerAt = OptionalLong.of(node.world().now());
+  }
+
+  /**
+   * Returns whether a node is gone, and is not worth the repair delay: it has left the ring, or a
+   * newcomer waits, which may well be its successor.
+   */
+  boolean isReplaceable(Peer peer) {
+    boolean hasNewcomer =
+        newcomerAt.isPresent() && node.world().now() - newcomerAt.getAsLong() < TOLERANCE.toNanos();
+    boolean hasLeft = departedAt.containsKey(peer) && node.ring().find(peer.id()).isEmpty();
+    return (hasNewcomer || hasLeft) && isGone(peer);
   }
 
   void unreachable(Peer peer) {

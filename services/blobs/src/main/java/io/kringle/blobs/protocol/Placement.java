@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -126,11 +127,13 @@ final class Placement {
     }
     List<Holder> confirmed = entry.holders().stream().filter(observations::isConfirmed).toList();
     boolean mayLeave = confirmed.size() >= achievable(wanted);
+    // A first put records its complete copies in one change.
+    boolean isEarly = !entry.isPublished() && confirmed.size() < wanted && hasCopyUnderWay(entry);
     List<Holder> holders = new ArrayList<>();
     for (Holder holder :
         confirmed.size() >= wanted ? confirmed.subList(0, wanted) : entry.holders()) {
       Observation last = observations.of(holder);
-      if (last.is(CopyState.COMPLETE) || holder.wasComplete()) {
+      if ((last.is(CopyState.COMPLETE) && !isEarly) || holder.wasComplete()) {
         if (!mayLeave || nodes.intent(holder.node()) != Intent.LEAVE) {
           holders.add(new Holder(holder.node(), holder.ticket(), true, isSilent(holder)));
         }
@@ -207,24 +210,50 @@ final class Placement {
 
   /** Limits the copies of a put to the size of the ring, which absent members do not reduce. */
   private int required(int copies) {
-    return nodes.isSmallRing() ? Math.max(1, Math.min(copies, nodes.members())) : copies;
+    return nodes.isSmallRing() && nodes.staying() < copies
+        ? Math.max(1, Math.min(copies, nodes.members()))
+        : copies;
+  }
+
+  /**
+   * Returns the copies that a put needs now: all that it can get, and at least a majority if it
+   * accepts that. A full disk is no reason for fewer, and a large ring has spare nodes.
+   */
+  private long needed(BlobMessage.Put put, long possible) {
+    int required = required(put.copies());
+    return put.acceptsMajority() && nodes.isSmallRing() && !hasMetFullNode()
+        ? Math.max(majority(required), Math.min(required, possible))
+        : required;
+  }
+
+  private long possible(Entry entry, PlacementCandidates candidates) {
+    return entry.holders().stream().filter(this::isDependable).count()
+        + eligible(entry.holders(), candidates).count();
+  }
+
+  private boolean hasMetFullNode() {
+    return passedOver.values().stream().anyMatch(each -> each.is(CopyState.NO_SPACE));
   }
 
   /** Returns whether enough holders have confirmed their copies since the latest put began. */
-  boolean isStored(Entry entry, int copies) {
-    return entry.holders().stream()
+  boolean isStored(
+      Entry entry, BlobMessage.Put put, Supplier<Optional<PlacementCandidates>> candidates) {
+    long stored =
+        entry.holders().stream()
             .filter(observations::isConfirmed)
             .filter(holder -> observations.hasReportedSince(holder, putStartedAt))
-            .count()
-        >= required(copies);
+            .count();
+    return stored >= required(put.copies())
+        || candidates
+            .get()
+            .filter(nearby -> stored >= needed(put, possible(entry, nearby)))
+            .isPresent();
   }
 
   /** Returns the failure of a put for which too few nodes remain. */
-  Optional<Failure> obstacle(Entry entry, int copies, PlacementCandidates candidates) {
-    long needed = required(copies);
-    long possible =
-        entry.holders().stream().filter(this::isDependable).count()
-            + eligible(entry.holders(), candidates).count();
+  Optional<Failure> obstacle(Entry entry, BlobMessage.Put put, PlacementCandidates candidates) {
+    long possible = possible(entry, candidates);
+    long needed = needed(put, possible);
     if (possible >= needed) {
       return Optional.empty();
     }
@@ -238,7 +267,7 @@ final class Placement {
                   + "copies stay within one leaf set. Ask for fewer, or raise ring.leaf-set-size"));
     }
     return Optional.of(
-        passedOver.values().stream().anyMatch(each -> each.is(CopyState.NO_SPACE))
+        hasMetFullNode()
             ? Failure.of(
                 Failure.Kind.NO_SPACE,
                 reason
@@ -274,9 +303,27 @@ final class Placement {
 
   /** Returns whether less than a majority of the copies is confirmed, and more are on their way. */
   boolean awaitsMajority(Entry entry) {
-    return confirmedCopies(entry) < majority(entry.copies())
-        && entry.holders().stream()
-            .anyMatch(each -> isDependable(each) && !observations.isConfirmed(each));
+    return !hasMajority(entry) && hasCopyUnderWay(entry);
+  }
+
+  boolean hasMajority(Entry entry) {
+    return confirmedCopies(entry) >= majority(entry.copies());
+  }
+
+  private boolean hasCopyUnderWay(Entry entry) {
+    return entry.holders().stream()
+        .anyMatch(each -> isDependable(each) && !observations.isConfirmed(each));
+  }
+
+  /** Returns whether the blob lacks a copy that some node is making, or can make. */
+  boolean isRepairing(Entry entry, Supplier<Optional<PlacementCandidates>> candidates) {
+    return !hasEnoughCopies(entry)
+        && !sources(entry).isEmpty()
+        && (hasCopyUnderWay(entry)
+            || candidates
+                .get()
+                .map(nearby -> eligible(entry.holders(), nearby).findAny().isPresent())
+                .orElse(true));
   }
 
   /** Returns the nodes that probably have all, or nearly all, pieces. */
@@ -289,11 +336,17 @@ final class Placement {
     return Stream.concat(holders, spare).distinct().toList();
   }
 
-  /** Returns whether the leader is waiting for a report of this holder. */
+  /**
+   * Returns whether the leader is waiting for a report of this holder. One that is at work reports
+   * its progress by itself, and is asked only before it would count as silent.
+   */
   boolean awaitsReport(Holder holder) {
-    return !observations.isConfirmed(holder)
-        || age(observations.of(holder)) > OVERDUE
-        || isPutting();
+    Observation last = observations.of(holder);
+    return (isPutting() && !observations.hasReportedSince(holder, putStartedAt))
+        || last.state().isEmpty()
+        || observations.isAbsent(holder)
+        || age(last)
+            > (observations.isConfirmed(holder) && !isPutting() ? OVERDUE : RESPONSE_TIMEOUT / 2);
   }
 
   /** Whether a holder has a copy or will probably get one, and so needs no replacement yet. */
@@ -319,7 +372,8 @@ final class Placement {
         last.state().isEmpty() ? Math.max(age(last), nodes.goneFor(holder.node())) : age(last);
     if (silence > config.repairDelay().toNanos()
         || (holder.isSilent() && last.state().isEmpty())
-        || nodes.isSuperseded(holder.node())) {
+        || nodes.isSuperseded(holder.node())
+        || nodes.isReplaceable(holder.node())) {
       return true;
     }
     if (holder.wasComplete() && !isPutting()) {

@@ -33,8 +33,8 @@ final class ReportHandler {
   private final CollectionView items;
 
   /**
-   * The blobs whose first put began in this term, and has not succeeded. An invisible entry of an
-   * earlier term proves nothing, because a power failure may have undone its publication.
+   * The blobs whose first put was running in this term, and has not succeeded. An invisible entry
+   * alone proves nothing, because a power failure may have undone its publication.
    */
   private final Set<BlobId> neverPublished = BoundedMap.newSet(CatalogItem.MAX_BLOBS);
 
@@ -51,7 +51,7 @@ final class ReportHandler {
     this.nodes = nodes;
   }
 
-  void firstPutBegan(BlobId id) {
+  void firstPutSeen(BlobId id) {
     neverPublished.add(id);
   }
 
@@ -127,7 +127,10 @@ final class ReportHandler {
     Optional<Holder> holder = table.get(id).flatMap(entry -> holder(entry, sum.node));
     boolean hasItsTicket =
         holder.map(Holder::ticket).orElse(0L).equals(copy.map(Copy::ticket).orElse(0L));
-    if (holder.isPresent() && !hasItsTicket && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
+    if (holder.isPresent()
+        && !hasItsTicket
+        && !isExcused(id, sum.node)
+        && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
       Entry entry = table.get(id).orElseThrow();
       Placement placement = supervisor.placement(id);
       assigned.add(
@@ -213,7 +216,8 @@ final class ReportHandler {
       return Optional.of(judgeWithoutEntry(sender, copy));
     }
     if (!entry.get().isPublished()) {
-      return Optional.of(Notice.Kind.PUT_RUNNING);
+      return Optional.of(
+          isExcused(copy.id(), sender) ? Notice.Kind.PUT_FAILED : Notice.Kind.PUT_RUNNING);
     }
     if (copy.ticket() == 0 || holder(entry.get(), sender).isPresent()) {
       return Optional.empty();
@@ -223,6 +227,14 @@ final class ReportHandler {
     return isCancelledDownload || supervisor.placement(copy.id()).hasEnoughCopies(entry.get())
         ? Optional.of(Notice.Kind.RELEASED)
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether a node keeps no copy for a first put, because it stops. The put cannot count on
+   * that copy, and after the restart the node could not tell it from an unlisted one.
+   */
+  private boolean isExcused(BlobId id, Peer node) {
+    return nodes.intent(node) == Intent.STOP && table.get(id).filter(Entry::isPublished).isEmpty();
   }
 
   private Notice.Kind judgeWithoutEntry(Peer sender, Copy copy) {

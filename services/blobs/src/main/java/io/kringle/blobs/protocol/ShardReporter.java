@@ -35,6 +35,9 @@ final class ShardReporter {
   /** Spaces out long reports: each line delays the next one by this many nanoseconds. */
   private static final long DELAY_PER_LINE = 100_000;
 
+  /** Keeps the responses to a departing node fresh, without a flood of reports. */
+  private static final Duration DEPARTURE_INTERVAL = Duration.ofMillis(2_500);
+
   private final CopyReporter owner;
   private final World world;
   private final int shard;
@@ -63,6 +66,9 @@ final class ShardReporter {
 
   /** The time of that response, or else of the change of intent. */
   private long answeredAt;
+
+  /** Whether all blobs of the shard have had a majority without this stopping node. */
+  private boolean hasConsent;
 
   ShardReporter(CopyReporter owner, int shard) {
     this.owner = owner;
@@ -116,7 +122,7 @@ final class ShardReporter {
         lines.values().stream().filter(line -> !line.equals(accepted.get(line.id()))).toList();
     List<BlobId> removed = accepted.keySet().stream().filter(id -> !lines.containsKey(id)).toList();
     int size = changed.size() + removed.size();
-    if (size == 0 && !isOwed) {
+    if (!isOwed && removed.isEmpty() && changed.stream().allMatch(this::isJustBegun)) {
       endRound(0);
       return;
     }
@@ -129,7 +135,15 @@ final class ShardReporter {
             isFull,
             isFull ? List.copyOf(lines.values()) : changed,
             isFull ? List.of() : removed);
-    owner.catalog.report(shard, report).start(result -> answered(report, result, lines, copies));
+    owner.send(shard, report, result -> answered(report, result, lines, copies));
+  }
+
+  /** The end of a short download is news enough, and the leader asks about a long one. */
+  private boolean isJustBegun(Copy line) {
+    Copy before = accepted.get(line.id());
+    return duties.contains(line.id())
+        && (line.state() == CopyState.PARTIAL || line.state() == CopyState.SYNCING)
+        && (before == null || before.ticket() != line.ticket());
   }
 
   /** Puts the assignments first and the unlisted copies last, in case not all fit. */
@@ -191,6 +205,9 @@ final class ShardReporter {
       if (notice.filter(kind -> kind != Notice.Kind.PUT_RUNNING).isPresent()) {
         owesReport |= duties.contains(id);
         duties.remove(id);
+      } else if (notice.isPresent()) {
+        // The warning about an unlisted copy ends as soon as the put has listed it.
+        owesReport |= retention.isUnlisted(id);
       }
       LocalCopy copy = copies.get(id);
       if (copy == null) {
@@ -222,7 +239,10 @@ final class ShardReporter {
           if (isDue) {
             reportChanges();
           } else if (owner.isMember && (owesReport || isDeparting())) {
-            timer = world.after(CopyReporter.SHORT_INTERVAL, this::prompt);
+            boolean isUrgent = owesReport || awaitsCopies() || mayHaveLastCopies();
+            timer =
+                world.after(
+                    isUrgent ? CopyReporter.SHORT_INTERVAL : DEPARTURE_INTERVAL, this::prompt);
           } else if (owesReport || duties.hasFailures() || lacksPinnedPieces()) {
             timer = world.after(BlobsConfig.REPORT_INTERVAL, this::prompt);
           }
@@ -230,7 +250,20 @@ final class ShardReporter {
   }
 
   private boolean isDeparting() {
-    return owner.intent() != Intent.STAY && (hasCopies() || duties.size() > 0);
+    return owner.intent() != Intent.STAY && awaitsConsent();
+  }
+
+  boolean awaitsConsent() {
+    return !hasConsent && (hasCopies() || duties.size() > 0);
+  }
+
+  /** Most shards consent to a stop in a heartbeat. Only a report tells what the others need. */
+  void stopAnswered(boolean lacksCopies) {
+    if (!lacksCopies && hasReport()) {
+      hasConsent = true;
+    } else if (awaitsConsent() && reliance.isEmpty() && !isBusy) {
+      prompt();
+    }
   }
 
   private boolean lacksPinnedPieces() {
@@ -258,7 +291,7 @@ final class ShardReporter {
   void intentChanged() {
     reliance = Optional.empty();
     answeredAt = world.now();
-    if (hasCopies() || duties.size() > 0) {
+    if (awaitsConsent() && !(owner.intent() == Intent.STOP && hasDurableReport())) {
       prompt();
     }
   }
@@ -270,14 +303,16 @@ final class ShardReporter {
 
   /** Returns whether a stopping node must wait for copies that other nodes are about to make. */
   boolean awaitsCopies() {
-    return mayBeHolder()
+    return !hasConsent
+        && mayBeHolder()
         && isResponding()
         && reliance.map(latest -> latest.awaited() > 0).orElse(true);
   }
 
   /** Returns false only if the shard has just said so, or if there are no copies. */
   boolean mayHaveLastCopies() {
-    return hasCopies()
+    return !hasConsent
+        && hasCopies()
         && !(isResponding() && reliance.filter(last -> last.lastCopies() == 0).isPresent());
   }
 

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -59,10 +60,13 @@ import java.util.function.Predicate;
 final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
+  private static final String PUT = "blob_put";
+  private static final String GET = "blob_get";
   private static final String MANAGE = "blob_manage";
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeContext context;
+  private final TransferWindows transfers;
   final CallQueue calls;
 
   /** Empty on a simulated node, which has neither files nor sockets. */
@@ -74,6 +78,8 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   LiveBlobs(NodeContext context) {
     this.context = context;
     calls = context.calls();
+    transfers =
+        new TransferWindows(calls, context.settings().get(BlobsConfig.class).stallTimeout());
   }
 
   /** Sets the engine. Called at most once, before the node's first step. */
@@ -90,43 +96,64 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   @Override
   public KringleFuture<BlobInfo> put(InputStream content, BlobOptions options) {
     Objects.requireNonNull(content, "the stream is null");
-    // The engine closes the stream, unless the put fails before the engine gets it.
+    // The engine closes the stream, unless the put fails before the engine gets it. Either close
+    // is the application's code.
     AtomicBoolean isTaken = new AtomicBoolean();
     KringleFuture<BlobInfo> result =
         put(
             options,
             engine -> {
               isTaken.set(true);
-              return engine.ingest(content);
+              return calls
+                  .composeOffLoop(CompletableFuture.completedFuture(content), engine::ingest)
+                  .onLoop();
             });
-    if (!isTaken.get()) {
-      try {
-        content.close();
-      } catch (IOException ignored) {
-        // The result already has the reason for which the put has failed.
-      }
+    return result
+        .onLoop()
+        .exceptionallyCompose(
+            failure ->
+                isTaken.get()
+                    ? CompletableFuture.failedFuture(failure)
+                    : calls.composeOffLoop(
+                        CompletableFuture.completedFuture(content),
+                        unread -> close(unread, failure)));
+  }
+
+  private static CompletionStage<BlobInfo> close(InputStream unread, Throwable failure) {
+    try {
+      unread.close();
+    } catch (IOException ignored) {
+      // The result already has the reason for which the put has failed.
     }
-    return result;
+    return CompletableFuture.failedFuture(failure);
   }
 
   private KringleFuture<BlobInfo> put(
       BlobOptions options, Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
     return run(
-        "blob_put",
+        PUT,
         engine -> {
           Optional<String> name = options.name().map(CatalogItem::checkName);
           Optional<BlobId> expected = options.expectedId().map(BlobId::new);
           if (expected.isPresent() && name.isEmpty()) {
             throw new IllegalArgumentException("an expected id requires a name");
           }
-          int copies = options.copies().orElse(context.settings().get(BlobsConfig.class).copies());
-          return ingest.apply(engine).thenCompose(upload -> store(upload, copies, name, expected));
+          return transfers.run(
+              PUT,
+              () ->
+                  ingest
+                      .apply(engine)
+                      .thenCompose(upload -> store(upload, options.copies(), name, expected)));
         });
   }
 
   private CompletionStage<BlobInfo> store(
-      BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
+      BlobEngine.Upload upload,
+      OptionalInt named,
+      Optional<String> name,
+      Optional<BlobId> expected) {
     Instant now = context.loopClock().now();
+    int copies = named.orElse(context.settings().get(BlobsConfig.class).copies());
     return this.<BlobInfo>ask(
             Lane.NONE,
             layer -> {
@@ -134,14 +161,18 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
                 upload.push();
               }
               return done ->
-                  layer.catalog().put(upload.manifest(), now, copies, name, expected, done);
+                  layer
+                      .catalog()
+                      .put(upload.manifest(), now, copies, named.isEmpty(), name, expected, done);
             })
         .onLoop()
         .whenComplete(
             (info, failure) -> {
-              upload.close();
-              if (failure != null) {
-                // Frees the local copy, unless the catalog still has the blob.
+              if (failure == null) {
+                upload.close();
+              } else {
+                upload.discard();
+                // Frees a durable local copy too, unless the catalog still has the blob.
                 reportCopies();
               }
             });
@@ -167,14 +198,15 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
     Objects.requireNonNull(target, "the target is null");
     Objects.requireNonNull(progress, "the progress listener is null");
     return run(
-        "blob_get",
+        GET,
         engine ->
-            locate(engine, blob)
-                .thenCompose(
-                    found ->
-                        engine
-                            .copyTo(found.manifest, target, throttle(progress, found.info.length()))
-                            .thenApply(copied -> found.info)));
+            download(
+                engine,
+                blob,
+                found ->
+                    engine
+                        .copyTo(found.manifest, target, throttle(progress, found.info.length()))
+                        .thenApply(copied -> found.info)));
   }
 
   /** Skips an update that comes too soon or while the listener is busy, unless it is the last. */
@@ -200,22 +232,23 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   public KringleFuture<InputStream> read(String blob, long offset, long length) {
     KringleFuture<InputStream> opening =
         run(
-            "blob_get",
+            GET,
             engine -> {
               Ranges.notNegative("the offset", offset);
               Ranges.notNegative("the length", length);
-              return locate(engine, blob)
-                  .thenCompose(
-                      found -> {
-                        long left = found.manifest.length() - offset;
-                        if (left < 0) {
-                          throw new KringleException(
-                              KringleException.Kind.INVALID,
-                              "the offset %d is beyond the blob's length of %d bytes"
-                                  .formatted(offset, found.manifest.length()));
-                        }
-                        return engine.read(found.manifest, offset, Math.min(length, left));
-                      });
+              return download(
+                  engine,
+                  blob,
+                  found -> {
+                    long left = found.manifest.length() - offset;
+                    if (left < 0) {
+                      throw new KringleException(
+                          KringleException.Kind.INVALID,
+                          "the offset %d is beyond the blob's length of %d bytes"
+                              .formatted(offset, found.manifest.length()));
+                    }
+                    return engine.read(found.manifest, offset, Math.min(length, left));
+                  });
             });
     return calls.own(opening, LiveBlobs::discard);
   }
@@ -294,9 +327,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   public KringleFuture<Void> pin(String blob) {
     return run(
         MANAGE,
-        engine ->
-            locate(engine, blob)
-                .thenCompose(found -> engine.fetch(found.manifest, Purpose.PINNED)));
+        engine -> download(engine, blob, found -> engine.fetch(found.manifest, Purpose.PINNED)));
   }
 
   @Override
@@ -355,10 +386,20 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   /** Runs a request about a blob, after checking the form of its id or name. */
   private <T> KringleFuture<T> ask(String blob, Function<BlobsLayer, Async<T>> request) {
+    check(blob);
+    return ask(request);
+  }
+
+  private static void check(String blob) {
     if (!BlobId.isValid(blob)) {
       CatalogItem.checkName(blob);
     }
-    return ask(request);
+  }
+
+  private <T> KringleFuture<T> download(
+      BlobEngine engine, String blob, Function<Located, CompletionStage<T>> transfer) {
+    check(blob);
+    return transfers.run(GET, () -> locate(engine, blob).thenCompose(transfer));
   }
 
   private KringleFuture<BlobInfo> lookup(String blob) {
@@ -386,7 +427,10 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
                   .find(id)
                   .thenCompose(
                       local ->
-                          local.isPresent()
+                          local
+                                  .filter(
+                                      copy -> copy.isComplete() || !copy.manifest().canBeInline())
+                                  .isPresent()
                               ? CompletableFuture.completedFuture(local.get().manifest())
                               : ask(layer -> layer.catalog().manifest(id)))
                   .thenApply(manifest -> new Located(info, manifest));

@@ -135,7 +135,9 @@ public final class MemoryEngine implements BlobEngine {
   @Override
   public CompletionStage<Upload> ingest(Path file) {
     Manifest manifest = manifest(file.toString());
-    disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest)).isComplete = true;
+    boolean isNew = !disk.files.containsKey(manifest.id());
+    Stored copy = disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest));
+    copy.isComplete = true;
     uploads.add(manifest.id());
     return CompletableFuture.completedFuture(
         new Upload() {
@@ -152,6 +154,14 @@ public final class MemoryEngine implements BlobEngine {
           @Override
           public void close() {
             uploads.remove(manifest.id());
+          }
+
+          @Override
+          public void discard() {
+            close();
+            if (isNew && copy.marks.isEmpty() && !uploads.contains(manifest.id())) {
+              disk.files.remove(manifest.id(), copy);
+            }
           }
         });
   }

@@ -4,14 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.kringle.KringleBlobs;
+import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Test;
 
 class ManifestTest {
+  @Test
+  void aSmallBlobTravelsInItsManifestAndOtherBytesAreRejected() {
+    byte[] content = {1, 2, 3};
+    Manifest bare = Manifest.of(content.length, Manifest.newDigest().digest(content));
+    byte[] encoded = bare.withContent(content).encode();
+
+    Manifest decoded = Manifest.decode(bare.id(), encoded);
+    assertThat(decoded.content()).contains(ByteBuffer.wrap(content));
+    assertThat(decoded.withoutContent().encode()).isEqualTo(bare.encode());
+
+    encoded[encoded.length - 1]++;
+    assertThatIllegalArgumentException().isThrownBy(() -> Manifest.decode(bare.id(), encoded));
+  }
+
   private static Manifest ofLength(long length) {
     return Manifest.of(length, new byte[Manifest.piecesFor(length) * Manifest.HASH_BYTES]);
   }

@@ -37,7 +37,7 @@ class CatalogServiceContractTest extends ServiceContract<Pending> {
   }
 
   private static LeaderRequest<Pending> begin(Peer sender, Manifest blob) {
-    BlobMessage.Put put = new BlobMessage.Put(sender, blob.id(), 1, Optional.empty());
+    BlobMessage.Put put = new BlobMessage.Put(sender, blob.id(), 1, false, Optional.empty());
     return new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1);
   }
 }

@@ -76,6 +76,7 @@ class BlobCatalogTest extends BlobRing {
     get(ring.joined(client));
 
     KringleFuture<BlobInfo> put = at(client).put(Path.of("a"), BlobOptions.DEFAULT.copies(1));
+    ring.run(Duration.ofMillis(1));
     // No member can download the content now.
     disk(client).files.clear();
     assertFails(UNAVAILABLE, put);

@@ -6,6 +6,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.testing.SimulatedRing;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -49,6 +50,49 @@ class BlobRollingUpdateTest extends BlobRing {
         addAndAwaitReadiness();
       }
     }
+  }
+
+  /** Copying takes 2 s for every four blobs, which is far longer than a stop may take. */
+  @ParameterizedTest
+  @CsvSource({"keep-place, true", "keep-place, false", "leave, true", "leave, false"})
+  void readinessWaitsForTheCopiesThatAStopHasNoTimeToMake(String onStop, boolean hasExtraNode) {
+    start(SimulatedRing.builder().nodes(3).seed(5).set("on-stop", onStop));
+    List<BlobId> blobs = putAll(32);
+    for (int old = 0; old < 3; old++) {
+      if (hasExtraNode) {
+        addAndAwaitReadiness();
+      }
+      assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(3));
+      ring.get(ring.stop(old), Duration.ofSeconds(6));
+      evictCaches();
+      if (!hasExtraNode) {
+        addAndAwaitReadiness();
+      }
+    }
+    assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(2));
+  }
+
+  private List<BlobId> putAll(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(number -> at(0).put(Path.of("blob" + number)))
+        .toList()
+        .stream()
+        .map(put -> new BlobId(get(put).id()))
+        .toList();
+  }
+
+  @Test
+  void aLeavingNodeHandsOverItsRecordsWithoutWaitingForItsBlobs() {
+    start(3, 6);
+    List<BlobId> blobs = putAll(32);
+    addAndAwaitReadiness();
+    KringleFuture<Void> left = ring.node(0).leave(false, LIMIT);
+    run(10);
+
+    assertThat(this.<Boolean>inStep(0, stack -> stack.records().arcs().isEmpty())).isTrue();
+    assertThat(left.toCompletableFuture()).isNotDone();
+    get(left);
+    assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).containsExactly(1, 2, 3));
   }
 
   @ParameterizedTest

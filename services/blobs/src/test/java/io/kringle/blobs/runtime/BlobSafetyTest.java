@@ -131,7 +131,7 @@ class BlobSafetyTest extends BlobRing {
     BlobId id = put(0, "a");
 
     assertThatThrownBy(() -> get(ring.node(0).leave(true, Duration.ofSeconds(10))))
-        .hasMessageContaining("last copy");
+        .hasMessageContaining("this is the only node");
     assertThat(holders(id)).isEqualTo(List.of(0));
   }
 }

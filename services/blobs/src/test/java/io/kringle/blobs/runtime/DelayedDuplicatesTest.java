@@ -38,6 +38,7 @@ class DelayedDuplicatesTest extends BlobRing {
             get(calls().read(stack -> ((NodeStack) stack).ring().self())),
             blob,
             1,
+            false,
             Optional.of("model"));
   }
 

@@ -39,6 +39,13 @@ public interface Activity {
   default void statusIsOk() {}
 
   /**
+   * Called in an update without faults of nodes, when readiness says that the next node may stop.
+   *
+   * @param updateNanos when the update began, at which time {@code status} said ok
+   */
+  default void replacementIsReady(long updateNanos) {}
+
+  /**
    * Adds the data that the ring does not replicate to a backup, and returns what is pending.
    *
    * @param backupNanos when the backup began

@@ -31,14 +31,8 @@ record NodeProcedures(
     }
   }
 
-  /** Readiness does not promise that another node can fail, so none does. */
-  private void beginUpdate() {
-    operator.awaitCalm();
-    operator.awaitStatus();
-  }
-
   void updateInPlace() {
-    beginUpdate();
+    long began = operator.beginUpdate();
     boolean throwsDisksAway = fleet.hasDisks() && random.chance(0.5);
     for (SimulatedMachine machine : inRandomOrder()) {
       operator.stop(machine);
@@ -47,15 +41,15 @@ record NodeProcedures(
       }
       pause();
       operator.start(machine);
-      operator.awaitReady(machine);
+      operator.awaitReplacement(machine, began);
     }
   }
 
   void updateWithExtraNode() {
-    beginUpdate();
+    long began = operator.beginUpdate();
     boolean lingers = random.chance(0.5);
     for (SimulatedMachine old : inRandomOrder()) {
-      operator.awaitReady(operator.add());
+      operator.awaitReplacement(operator.add(), began);
       if (lingers) {
         pause();
       }

@@ -109,6 +109,22 @@ final class Operator {
     fleet.count(machine, true);
   }
 
+  /** Waits for a node during an update that has begun at a time, and in which no node fails. */
+  void awaitReplacement(SimulatedMachine machine, long updateNanos) {
+    awaitReady(machine);
+    traffic.activities().forEach(activity -> activity.replacementIsReady(updateNanos));
+  }
+
+  /**
+   * Begins an update, and returns the time. Readiness does not promise that another node can fail,
+   * so none does.
+   */
+  long beginUpdate() {
+    awaitCalm();
+    awaitStatus();
+    return context.now();
+  }
+
   /** Destroys a node and its disk. {@code status} must have said ok at this moment. */
   void destroy(SimulatedMachine machine) {
     terminal.note("destroy " + machine + " and its disk");

@@ -31,7 +31,8 @@ import java.util.function.Predicate;
 /**
  * Stores and deletes blobs in a lifecycle simulation, and looks at the nodes' disks. A put must
  * make the copies that it promises, a blob must always have a copy, and it must have two whenever
- * {@code status} says ok. The content of a blob follows from its name.
+ * {@code status} says ok. An update that waits only for readiness must find all copies before each
+ * stop. The content of a blob follows from its name.
  */
 public final class BlobsActivity implements Activity {
   private static final Figure FIGURE = Figure.total("blobs", "acknowledged blobs");
@@ -113,20 +114,23 @@ public final class BlobsActivity implements Activity {
     }
     String name = shards.name("blob-" + ++puts, Shards::of);
     long began = context.now();
+    boolean namesCopies = puts % 2 == 0;
+    BlobOptions options = BlobOptions.DEFAULT.name(name);
     context.onSuccess(
         node.kringle()
             .blobs()
-            .put(Path.of(content(name)), BlobOptions.DEFAULT.name(name).copies(COPIES)),
-        info -> stored(name, info, began));
+            .put(Path.of(content(name)), namesCopies ? options.copies(COPIES) : options),
+        info -> stored(name, info, began, namesCopies));
   }
 
   /** The copies on erased disks count, because they may have been erased during the put. */
-  private void stored(String name, BlobInfo info, long beganNanos) {
+  private void stored(String name, BlobInfo info, long beganNanos, boolean namesCopies) {
     long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
     int members = context.fewestMembersSince(beganNanos);
     // A put reports the copies of its publication, and a holder may leave before the name is set.
     long made = disks.values().stream().filter(disk -> disk.hadDurable(id(name))).count();
-    if (copies < Math.min(COPIES, members) || made < info.copies()) {
+    int all = Math.min(COPIES, members);
+    if (copies < (namesCopies ? all : Math.min(all, all / 2 + 1)) || made < info.copies()) {
       context.fail(
           "the put of '%s' with %d copies in a ring of %d succeeded with %d, and reported %d"
               .formatted(name, COPIES, members, copies, info.copies()));
@@ -158,6 +162,19 @@ public final class BlobsActivity implements Activity {
   public void statusIsOk() {
     anyWithFewerThan(2)
         .map("status says ok, but the loss of one node would lose '%s'"::formatted)
+        .ifPresent(context::fail);
+  }
+
+  /** A newcomer does not wait for a catalog that it cannot hear. */
+  @Override
+  public void replacementIsReady(long updateNanos) {
+    blobs.before(updateNanos).stream()
+        .filter(
+            name -> !context.isNetworkUnreliable() && copies(disk -> disk.has(id(name))) < COPIES)
+        .findFirst()
+        .map(
+            "the new node is ready, but '%s' lacks a copy that the next stop would have to make"
+                ::formatted)
         .ifPresent(context::fail);
   }
 

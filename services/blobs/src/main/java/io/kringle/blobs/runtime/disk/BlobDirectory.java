@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -60,6 +61,22 @@ final class BlobDirectory {
   /** Returns an unused name. The next {@link BlobScan} deletes the file if it still exists. */
   Path newFile(String suffix) {
     return path().resolve(UUID.randomUUID() + suffix);
+  }
+
+  /** Syncs a file of this directory, unless the directory ends with the process anyway. */
+  void sync(Path file) {
+    if (configured.isPresent()) {
+      FileIo.sync(file);
+    }
+  }
+
+  /** Renames a file atomically. The new name is durable once the directory is synced. */
+  void rename(Path from, Path to) {
+    try {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw FileIo.failure("cannot write", to, e);
+    }
   }
 
   static String stem(Path file) {

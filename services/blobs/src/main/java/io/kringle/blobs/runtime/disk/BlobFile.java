@@ -75,12 +75,13 @@ public final class BlobFile {
       Consumer<BlobFile> changed) {}
 
   BlobFile(Manifest manifest, Context context) {
-    this.manifest = manifest;
+    this.manifest = manifest.withoutContent();
     this.context = context;
-    this.present = new PresentPieces(manifest);
+    this.present = new PresentPieces(this.manifest);
     Path directory = context.directory().path();
     this.data = directory.resolve(manifest.id() + BlobDirectory.DATA);
-    this.state = new StateFile(directory.resolve(manifest.id() + BlobDirectory.STATE), manifest);
+    this.state =
+        new StateFile(directory.resolve(manifest.id() + BlobDirectory.STATE), this.manifest);
     this.manifestFile = directory.resolve(manifest.id() + BlobDirectory.MANIFEST);
     this.reservation = context.space().new Reservation();
   }
@@ -172,7 +173,7 @@ public final class BlobFile {
         return;
       }
       set(indexOf(reason), keep);
-      FileIo.sync(state.path());
+      context.directory().sync(state.path());
     }
     context.changed().accept(this);
   }
@@ -195,11 +196,11 @@ public final class BlobFile {
     if (!isComplete()) {
       return false;
     }
-    List.of(data, manifestFile, context.directory().path()).forEach(FileIo::sync);
+    List.of(data, manifestFile, context.directory().path()).forEach(context.directory()::sync);
     synchronized (writeLock) {
       if (present.changes() == before) {
         set(SYNCED, true);
-        FileIo.sync(state.path());
+        context.directory().sync(state.path());
         return true;
       }
     }
@@ -255,7 +256,7 @@ public final class BlobFile {
     reservation.written(length);
     if (!isCache() && unsyncedBytes.addAndGet(length) >= FileIo.SYNC_BYTES) {
       unsyncedBytes.set(0);
-      FileIo.sync(data);
+      context.directory().sync(data);
     }
     return true;
   }
@@ -265,7 +266,7 @@ public final class BlobFile {
     synchronized (writeLock) {
       checkExists();
       owners.clear();
-      FileIo.rename(content, data);
+      context.directory().rename(content, data);
       setFlag(SYNCED, false);
       present.set(0, manifest.pieces(), true);
       state.save(marks());

@@ -8,6 +8,7 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.messages.Shards;
 import io.kringle.common.io.Logs;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
@@ -40,6 +41,7 @@ import org.slf4j.Logger;
  */
 public final class BlobStore implements AutoCloseable {
   private static final Logger LOG = Logs.get(BlobStore.class);
+  private static final long TRIM_DELAY_MILLIS = 100;
 
   /** Changed only under the monitor, which is held while files are created or deleted. */
   private final NavigableMap<BlobId, BlobFile> files = new ConcurrentSkipListMap<>();
@@ -152,9 +154,9 @@ public final class BlobStore implements AutoCloseable {
    * be read, {@code CORRUPT} if it changes meanwhile, {@code TOO_LARGE} or {@code NO_SPACE}.
    *
    * @param progress receives the total number of bytes read
-   * @param hashed receives the id before the store creates or changes its copy of the blob
+   * @param hashed receives the manifest before the store creates or changes its copy of the blob
    */
-  public BlobFile.Hold ingest(Path source, LongConsumer progress, Consumer<BlobId> hashed) {
+  public BlobFile.Hold ingest(Path source, LongConsumer progress, Consumer<Manifest> hashed) {
     try (Ingest ingest = new Ingest(context, progress)) {
       ingest.copy(source);
       return adopt(ingest, hashed);
@@ -164,21 +166,22 @@ public final class BlobStore implements AutoCloseable {
   /**
    * Like {@link #ingest(Path, LongConsumer, Consumer)}, for the rest of a stream, which stays open.
    */
-  public BlobFile.Hold ingest(InputStream source, LongConsumer progress, Consumer<BlobId> hashed) {
+  public BlobFile.Hold ingest(
+      InputStream source, LongConsumer progress, Consumer<Manifest> hashed) {
     return ingest(source, KringleBlobs.MAX_LENGTH, progress, hashed);
   }
 
   BlobFile.Hold ingest(
-      InputStream source, long maxLength, LongConsumer progress, Consumer<BlobId> hashed) {
+      InputStream source, long maxLength, LongConsumer progress, Consumer<Manifest> hashed) {
     try (Ingest ingest = new Ingest(context, progress)) {
       ingest.copy(source, maxLength);
       return adopt(ingest, hashed);
     }
   }
 
-  private BlobFile.Hold adopt(Ingest ingest, Consumer<BlobId> hashed) {
+  private BlobFile.Hold adopt(Ingest ingest, Consumer<Manifest> hashed) {
     Manifest manifest = ingest.hash();
-    hashed.accept(manifest.id());
+    hashed.accept(manifest);
     BlobFile.Hold hold = findOrCreate(manifest, file -> {});
     try {
       hold.file().replaceData(ingest.file());
@@ -195,7 +198,8 @@ public final class BlobStore implements AutoCloseable {
 
   /**
    * Creates a copy without pieces, or resumes the existing one, and reserves space for the missing
-   * pieces while the copy is held. Blocks. Fails with {@code NO_SPACE}.
+   * pieces while the copy is held. Content that the manifest carries is stored at once. Blocks.
+   * Fails with {@code NO_SPACE}.
    */
   public BlobFile.Hold create(Manifest manifest) {
     return create(manifest, manifest.length());
@@ -203,7 +207,21 @@ public final class BlobStore implements AutoCloseable {
 
   /** Like {@link #create(Manifest)}, for a download of at most {@code maxBytes}. */
   public BlobFile.Hold create(Manifest manifest, long maxBytes) {
-    return findOrCreate(manifest, file -> file.reserveMissing(maxBytes));
+    BlobFile.Hold hold = findOrCreate(manifest, file -> file.reserveMissing(maxBytes));
+    try {
+      manifest.content().ifPresent(content -> write(hold.file(), content));
+      return hold;
+    } catch (KringleException e) {
+      hold.close();
+      throw e;
+    }
+  }
+
+  private static void write(BlobFile file, ByteBuffer onlyPiece) {
+    try (PieceWriter writer = file.write(0)) {
+      writer.write(onlyPiece);
+      var unused = writer.finish();
+    }
   }
 
   private synchronized BlobFile.Hold findOrCreate(Manifest manifest, Consumer<BlobFile> prepare) {
@@ -289,7 +307,7 @@ public final class BlobStore implements AutoCloseable {
     files.remove(id);
     cached.remove(file);
     noteChange(file);
-    if (!file.isCache()) {
+    if (!file.isCache() && reason.kind() != Kind.CLOSED) {
       LOG.info("deleting the durable or pinned copy {}", file.data());
     }
     file.deleteFiles();
@@ -320,7 +338,8 @@ public final class BlobStore implements AutoCloseable {
     return freed >= bytes;
   }
 
-  private boolean evict(BlobFile file) {
+  /** Removes a copy unless it is kept or held, and returns whether it did. Blocks. */
+  public boolean evict(BlobFile file) {
     boolean evicted = remove(file, gone(file, "evicted"), file::isEvictable);
     if (evicted) {
       listener.evicted(file.manifest().id());
@@ -355,9 +374,11 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
+  /** A trim looks at all cached copies, so one serves the changes of a while. */
+  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the next change trims again.
   private void trimLater() {
     if (!trimQueued.getAndSet(true)) {
-      background.execute(this::trim);
+      background.schedule(this::trim, TRIM_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

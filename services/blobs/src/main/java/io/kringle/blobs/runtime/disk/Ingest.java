@@ -11,6 +11,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
@@ -28,6 +29,9 @@ final class Ingest implements AutoCloseable {
   private final LongConsumer progress;
   private final CRC32C written = new CRC32C();
   private long length;
+
+  /** The content, if the manifest can carry it. */
+  private byte[] small = new byte[0];
 
   Ingest(BlobFile.Context context, LongConsumer progress) {
     this.file = context.directory().newFile(BlobDirectory.TEMPORARY);
@@ -95,6 +99,9 @@ final class Ingest implements AutoCloseable {
       space.check(count);
       FileIo.write(file, length, ByteBuffer.wrap(buffer, 0, count));
       written.update(buffer, 0, count);
+      if (length == 0 && count <= Manifest.MAX_INLINE_BYTES) {
+        small = Arrays.copyOf(buffer, count);
+      }
       reservation.written(count);
       length += count;
       if (length % FileIo.SYNC_BYTES < count) {
@@ -121,7 +128,7 @@ final class Ingest implements AutoCloseable {
     if (manifest.length() != length || found.getValue() != written.getValue()) {
       throw changed();
     }
-    return manifest;
+    return manifest.canBeInline() ? manifest.withContent(small) : manifest;
   }
 
   KringleException changed() {

@@ -26,12 +26,16 @@ public interface BlobEngine {
 
   /** A complete local copy that is neither evicted nor removed until it is closed. */
   interface Upload {
+    /** Returns the manifest, which carries the content of a small blob. */
     Manifest manifest();
 
     /** Dials the nodes that want this blob until it is closed, for a node that they cannot dial. */
     void push();
 
     void close();
+
+    /** Closes after a failed put, and removes the copy if it was made for this put alone. */
+    void discard();
   }
 
   /** Copies a file into the local store. */

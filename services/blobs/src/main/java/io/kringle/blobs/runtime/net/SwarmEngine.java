@@ -58,7 +58,7 @@ public final class SwarmEngine implements BlobEngine {
   private final SideProtocol protocol;
   private final EngineThreads threads = new EngineThreads();
   private final PieceTraffic.Counters counters = new PieceTraffic.Counters();
-  private final Uploads uploads = new Uploads(this::inSwarm);
+  private final Uploads uploads = new Uploads(this::inSwarm, threads);
   private final Object storeLock = new Object();
   private volatile @Nullable BlobStore store;
   private volatile @Nullable SwarmLoop swarm;
@@ -168,7 +168,8 @@ public final class SwarmEngine implements BlobEngine {
   @Override
   public CompletionStage<Upload> ingest(Path file) {
     return threads.run(
-        threads.copies, () -> uploads.open(hashed -> store().ingest(file, bytes -> {}, hashed)));
+        threads.copies,
+        () -> uploads.open(store(), hashed -> store().ingest(file, bytes -> {}, hashed)));
   }
 
   @Override
@@ -176,7 +177,7 @@ public final class SwarmEngine implements BlobEngine {
     return threads
         .run(
             threads.copies,
-            () -> uploads.open(hashed -> store().ingest(content, bytes -> {}, hashed)))
+            () -> uploads.open(store(), hashed -> store().ingest(content, bytes -> {}, hashed)))
         .whenComplete((upload, failure) -> closeQuietly(content));
   }
 
@@ -205,6 +206,9 @@ public final class SwarmEngine implements BlobEngine {
             threads.changes,
             () -> {
               Hold hold = store().create(manifest, maxBytes);
+              if (manifest.content().isPresent() && swarm != null) {
+                inSwarm(loop -> loop.completedLocally(manifest.id()));
+              }
               return completedFuture(hold.file())
                   .thenCompose(work)
                   .whenComplete((result, failure) -> hold.close());

@@ -138,11 +138,16 @@ final class SwarmLoop implements SwarmHost {
 
   /** Serves a copy that this node has completed from a local source. */
   void ingested(BlobId id) {
+    completedLocally(id);
+    open(id);
+  }
+
+  /** Ends the downloads of a copy that has got its pieces without the swarm. */
+  void completedLocally(BlobId id) {
     OpenBlob blob = open.get(id);
     if (blob != null && !blob.isSeeding) {
       close(id, null);
     }
-    open(id);
   }
 
   /** Announces a complete copy often, so that this node soon dials the nodes that download it. */
