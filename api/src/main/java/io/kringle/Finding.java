@@ -102,6 +102,8 @@ public enum Finding {
   SECOND_RING_RISK,
   /** Nodes without a certificate can join. */
   SECURITY_MODE,
+  /** A seed refuses a node, for example because of a certificate or a clock. */
+  SEED_REFUSES,
   /** Members have different values of a setting that must agree. */
   SETTINGS_DIFFER,
   /** All nodes are in one zone. */

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two.
- * A seed is dropped when it appears in this ring, or after an hour without news. Also tracks the
+ * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two,
+ * and those that refuse this node for another reason, such as a certificate. A seed is dropped when it appears in this ring, or after an hour without news. Also tracks the
  * claims of other rings to this node's address.
  *
  * <p>Invariant: at most one entry per address of a seed.
@@ -29,23 +29,23 @@ final class OtherRings implements RingListener {
 
   private Optional<Seen> claim = Optional.empty();
 
-  private record Seen(String reason, long at) {}
+  private record Seen(String reason, boolean isOtherRing, long at) {}
 
   OtherRings(World world, Seeds seeds) {
     this.seeds = seeds;
     this.world = world;
   }
 
-  void saw(Endpoint seed, String reason) {
+  void saw(Endpoint seed, boolean isOtherRing, String reason) {
     seen.keySet().removeIf(address -> !seeds.contains(address));
-    seen.put(seed, new Seen(reason, world.now()));
+    seen.put(seed, new Seen(reason, isOtherRing, world.now()));
   }
 
   void claimedBy(Endpoint member, String reason) {
     String line =
         "%s, a member of another ring, expects its ring at this node's address (%s): stop one of the two rings, or correct that member's seeds; to move this node to the other ring, start it without its data"
             .formatted(member, reason);
-    claim = Optional.of(new Seen(line, world.now()));
+    claim = Optional.of(new Seen(line, true, world.now()));
   }
 
   Optional<String> claim() {
@@ -57,10 +57,11 @@ final class OtherRings implements RingListener {
     seen.remove(peer.endpoint());
   }
 
-  List<String> lines() {
+  List<String> lines(boolean isOtherRing) {
     seen.values().removeIf(other -> world.now() - other.at() > REMEMBERED.toNanos());
     return seen.entrySet().stream()
         .filter(other -> seeds.contains(other.getKey()))
+        .filter(other -> other.getValue().isOtherRing() == isOtherRing)
         .map(
             other ->
                 "the seed " + other.getKey() + " refuses this node: " + other.getValue().reason())

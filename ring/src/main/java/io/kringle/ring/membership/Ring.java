@@ -250,7 +250,7 @@ public final class Ring implements Membership {
     maintenance.seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
     if (node.contacts.seeds.contains(endpoint)) {
-      otherRings.saw(endpoint, reason);
+      otherRings.saw(endpoint, ring.isPresent(), reason);
       if (isActive()) {
         node.leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
       }
@@ -267,7 +267,12 @@ public final class Ring implements Membership {
 
   /** Describes each seed that belongs to another ring, in one line. */
   public List<String> otherRings() {
-    return otherRings.lines();
+    return otherRings.lines(/* isOtherRing= */ true);
+  }
+
+  /** Describes each seed that refuses this node without naming another ring, in one line. */
+  public List<String> refusingSeeds() {
+    return otherRings.lines(/* isOtherRing= */ false);
   }
 
   /** Describes the latest claim of another ring to this node's address, if it is recent. */

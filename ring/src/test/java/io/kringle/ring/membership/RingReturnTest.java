@@ -38,7 +38,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void rejoinContinuesIfOneOfTwoSeedsBelongsToAnotherRing() {
+  void rejoinContinuesIfOneOfTwoSeedsRefuses() {
     ring.resume(RING_ID, List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
 
     ring.contactRefused(FAR.endpoint(), "ring id mismatch");
@@ -46,7 +46,8 @@ class RingReturnTest extends OneNode {
     assertThat(outcomes).isEmpty();
     world.pass(Duration.ofSeconds(3));
     assertThat(outcomes).containsExactly(Result.ok(RING_ID));
-    assertThat(ring.otherRings())
+    assertThat(ring.otherRings()).as("the seed has named no ring").isEmpty();
+    assertThat(ring.refusingSeeds())
         .singleElement()
         .asString()
         .contains(FAR.endpoint().toString(), "ring id mismatch");

@@ -95,6 +95,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     replication.spaceWarning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
     checkIntents(report);
     ring.otherRings().forEach(text -> report.problem(Finding.OTHER_RING, text));
+    ring.refusingSeeds().forEach(text -> report.problem(Finding.SEED_REFUSES, text));
     ring.claim()
         .filter(any -> !isOutnumbered())
         .ifPresent(text -> report.problem(Finding.OTHER_RING, text));

@@ -15,6 +15,8 @@ import java.security.cert.PKIXReason;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
@@ -101,7 +103,7 @@ final class Issuers {
           .<CertificateVerdict>map(id -> proven(id, admitted, Optional.of(issuer)))
           .orElseGet(() -> unproven(node, "contains no node id"));
     } catch (CertPathValidatorException refused) {
-      return unproven(admitted, describe(refused, admitted));
+      return unproven(admitted, describe(refused, admitted, now));
     } catch (GeneralSecurityException malformed) {
       return unproven(admitted, "cannot be checked: " + malformed.getMessage());
     }
@@ -133,13 +135,14 @@ final class Issuers {
     return result.getTrustAnchor().getTrustedCert();
   }
 
-  private static String describe(CertPathValidatorException refused, X509Certificate node) {
+  private static String describe(CertPathValidatorException refused, X509Certificate node, Instant now) {
     CertPathValidatorException.Reason reason = refused.getReason();
     if (reason == BasicReason.EXPIRED) {
       return "expired at %s: renew it ('kringle ring-key renew'), or correct the clocks"
           .formatted(node.getNotAfter().toInstant());
     } else if (reason == BasicReason.NOT_YET_VALID) {
-      return "is not valid before " + node.getNotBefore().toInstant() + ": correct the clocks";
+      return "is not valid before %s, and the checking node's date is %s: correct the clocks"
+          .formatted(node.getNotBefore().toInstant(), LocalDate.ofInstant(now, ZoneOffset.UTC));
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR
         && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
       return "is self-signed: admit a member with 'kringle ring-key admit', or give a client an"
