@@ -30,6 +30,8 @@ final class ModifiedCopyTest {
 
   record Flight(String code, List<Passenger> passengers) {}
 
+  record Row(Passenger left, Passenger right) {}
+
   record Account(long balance) {}
 
   record Seat(int number, int passenger) {}
@@ -155,6 +157,24 @@ final class ModifiedCopyTest {
     get(map.put("2", copy));
     assertThat(stored())
         .containsOnly(flight.formatted(BOB.replace("fish", "soup"), "{'name':'Cy','meal':'fish'}"));
+  }
+
+  @Test
+  void copiesThatMoveWithinAValueTakeTheirFieldsAlong() {
+    String row = "{'left':%s,'right':%s}";
+    KringleMap<Row> map = mapOf(row.formatted(ANN, BOB), row.formatted(ANN, BOB), Row.class);
+    UnaryOperator<Row> swap =
+        old ->
+            new Row(
+                /* left= */ old.right().withMeal("soup"), /* right= */ old.left().withMeal("soup"));
+    UnaryOperator<Row> shift =
+        old -> new Row(new Passenger("Cy", "soup"), old.left().withMeal("soup"));
+    get(map.update("1", old -> Update.set(swap.apply(old.orElseThrow()))));
+    get(map.update("2", old -> Update.set(shift.apply(old.orElseThrow()))));
+    assertThat(stored())
+        .containsExactly(
+            row.formatted(BOB, ANN).replace("fish", "soup"),
+            row.formatted("{'name':'Cy','meal':'fish'}", ANN).replace("fish", "soup"));
   }
 
   private <V> KringleMap<V> mapOf(String first, String second, Class<V> type) {

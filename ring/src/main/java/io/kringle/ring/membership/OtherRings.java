@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /**
  * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two,
- * and those that refuse this node for another reason, such as a certificate. A seed is dropped when it appears in this ring, or after an hour without news. Also tracks the
- * claims of other rings to this node's address.
+ * and those that refuse this node for another reason, such as a certificate. A seed is dropped when
+ * it appears in this ring, or after an hour without news. Also tracks the claims of other rings to
+ * this node's address.
  *
  * <p>Invariant: at most one entry per address of a seed.
  */

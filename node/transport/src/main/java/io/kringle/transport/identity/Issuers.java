@@ -135,7 +135,8 @@ final class Issuers {
     return result.getTrustAnchor().getTrustedCert();
   }
 
-  private static String describe(CertPathValidatorException refused, X509Certificate node, Instant now) {
+  private static String describe(
+      CertPathValidatorException refused, X509Certificate node, Instant now) {
     CertPathValidatorException.Reason reason = refused.getReason();
     if (reason == BasicReason.EXPIRED) {
       return "expired at %s: renew it ('kringle ring-key renew'), or correct the clocks"

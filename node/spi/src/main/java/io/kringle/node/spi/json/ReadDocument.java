@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ final class ReadDocument {
 
   private record Owner(
       WeakReference<Object> object,
+      Class<?> type,
       Map<Object, WeakReference<Object>> parts,
       Map<String, JsonNode> unknownFields) {}
 
@@ -35,8 +37,21 @@ final class ReadDocument {
           }
           owners.put(
               node,
-              new Owner(new WeakReference<>(object), parts, ReadObjects.unknownFieldsOf(object)));
+              new Owner(
+                  new WeakReference<>(object),
+                  object.getClass(),
+                  parts,
+                  ReadObjects.unknownFieldsOf(object)));
         });
+  }
+
+  Set<JsonNode> objects() {
+    return Collections.unmodifiableSet(owners.keySet());
+  }
+
+  boolean hasClass(JsonNode node, Class<?> type) {
+    Owner owner = owners.get(node);
+    return owner != null && owner.type() == type;
   }
 
   @Nullable Object ownerOf(JsonNode node) {

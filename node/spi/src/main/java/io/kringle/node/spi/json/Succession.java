@@ -17,9 +17,10 @@ import java.util.Set;
  *
  * <ul>
  *   <li>An object that was read has its own, wherever it is now.
- *   <li>A new object in the next version of a value has those of the object that it replaces: the
- *       one under the same name, or in a list the one that it is a modified copy of, or an equal
- *       one. If that object is still part of the value, it has moved and keeps them.
+ *   <li>A new object in the next version of a value has those of the object that it is a modified
+ *       copy of, or else of the object that it replaces: the one under the same name, or in a list
+ *       an equal one. If that object or its copy is elsewhere in the value, it has moved and keeps
+ *       them.
  * </ul>
  */
 final class Succession {
@@ -28,6 +29,7 @@ final class Succession {
   private final ReadDocument previous;
   private final IdentityHashMap<Object, JsonNode> previousNodes;
   private final JsonDocument next;
+  private final Copies copies;
 
   /** The objects and lists of {@link #next} that do not continue what was in their place. */
   private final Set<JsonNode> displaced = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -39,6 +41,7 @@ final class Succession {
     this.previous = previous;
     this.previousNodes = previous.nodes();
     this.next = next;
+    this.copies = new Copies(previous, next);
     extend(next.root, previous.root);
   }
 
@@ -65,7 +68,7 @@ final class Succession {
     boolean wasRead =
         owner != null && (previousNodes.containsKey(owner) || ReadObjects.contains(owner));
     JsonNode source =
-        wasRead ? previousNodes.getOrDefault(owner, NONE) : hasMoved(replaced) ? NONE : replaced;
+        wasRead ? previousNodes.getOrDefault(owner, NONE) : predecessor(node, replaced);
     if (source != replaced) {
       displaced.add(node);
     }
@@ -76,19 +79,24 @@ final class Succession {
     hasUnknownFields |= !unknown.isEmpty();
   }
 
+  /** Returns what a new object continues. Of several copies, the one in the source's place does. */
+  private JsonNode predecessor(JsonNode node, JsonNode replaced) {
+    return copies
+        .sourceOf(node)
+        .filter(copies::hasOneCopy)
+        .orElse(hasMoved(replaced) ? NONE : replaced);
+  }
+
   private boolean hasMoved(JsonNode replaced) {
-    return next.contains(previous.ownerOf(replaced));
+    return next.contains(previous.ownerOf(replaced)) || copies.hasOneCopy(replaced);
   }
 
   private void extendList(JsonNode list, JsonNode replaced) {
     boolean isEqual = list.equals(replaced);
-    IdentityHashMap<JsonNode, JsonNode> sources = sourcesOfCopies(list, replaced);
-    Set<JsonNode> copied = Collections.newSetFromMap(new IdentityHashMap<>());
-    copied.addAll(sources.values());
     Map<JsonNode, Deque<JsonNode>> removed = new HashMap<>();
     if (!isEqual && replaced.isArray()) {
       for (JsonNode element : replaced) {
-        if (element.isContainerNode() && !hasMoved(element) && !copied.contains(element)) {
+        if (element.isContainerNode() && !hasMoved(element)) {
           removed.computeIfAbsent(element, none -> new ArrayDeque<>()).add(element);
         }
       }
@@ -96,7 +104,7 @@ final class Succession {
     int displacedBefore = displaced.size();
     for (int i = 0; i < list.size(); i++) {
       JsonNode element = list.get(i);
-      JsonNode source = isEqual ? replaced.get(i) : sources.get(element);
+      JsonNode source = isEqual ? replaced.get(i) : copies.sourceOf(element).orElse(null);
       extend(
           element,
           source != null
@@ -106,33 +114,6 @@ final class Succession {
     if (!isEqual || displaced.size() > displacedBefore) {
       displaced.add(list);
     }
-  }
-
-  /** Finds the elements that hold {@link Parts} of exactly one element of the replaced list. */
-  private IdentityHashMap<JsonNode, JsonNode> sourcesOfCopies(JsonNode list, JsonNode replaced) {
-    IdentityHashMap<Object, JsonNode> holders = new IdentityHashMap<>();
-    for (JsonNode element : replaced.isArray() ? replaced : NONE) {
-      // A part of several elements is a constant, such as a default.
-      previous
-          .partsOf(element)
-          .values()
-          .forEach(part -> holders.merge(part, element, (a, b) -> NONE));
-    }
-    IdentityHashMap<JsonNode, JsonNode> sources = new IdentityHashMap<>();
-    for (JsonNode element : holders.isEmpty() ? NONE : list) {
-      Object owner = next.ownerOf(element);
-      if (owner != null && !previousNodes.containsKey(owner)) {
-        Parts.traceable(owner)
-            .forEach(
-                (name, part) -> {
-                  JsonNode holder = holders.getOrDefault(part, NONE);
-                  if (Parts.isSame(previous.partsOf(holder).get(name), part)) {
-                    sources.merge(element, holder, (a, b) -> Parts.isSame(a, b) ? a : NONE);
-                  }
-                });
-      }
-    }
-    return sources;
   }
 
   /**
