@@ -391,6 +391,11 @@ public final class NodeSecurity {
     }
     Credentials shown = identification.credentials();
     Duration left = left();
+    if (left.compareTo(shown.validity()) > 0) {
+      return Optional.of(
+          "the certificate of this node is not valid before %s: correct the clocks"
+              .formatted(shown.until().minus(shown.validity())));
+    }
     boolean isLate =
         left.toDays() <= WARNED_AT_DAYS.get(WARNED_AT_DAYS.size() - 1)
             && left.compareTo(shown.validity().dividedBy(3)) < 0;

@@ -372,6 +372,11 @@ class NodeSecurityTest {
         .singleElement()
         .asString()
         .contains("has expired at");
+    admit(Optional.empty(), QUARTER, now.plus(QUARTER));
+    assertThat(healthOf(security()).actions())
+        .singleElement()
+        .asString()
+        .contains("is not valid before", "correct the clocks");
 
     admit(Optional.empty(), QUARTER);
     assertThat(healthOf(security()).actions()).isEmpty();
