@@ -13,8 +13,11 @@ import java.util.BitSet;
  * puts and changes of leaders continue.
  */
 final class AwaitedRepairs {
-  /** How long a shard that is repairing may be silent; it is busy, and its leader may change. */
-  private static final long REPAIR_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  /**
+   * How long shards may be silent in a ring that has blobs. An overloaded shard cannot be told from
+   * a lost one, and only the second may be ignored, so this is far above any delay by load.
+   */
+  private static final long MAX_SILENCE_NANOS = Duration.ofMinutes(5).toNanos();
 
   private final World world;
   private final BitSet shards = new BitSet();
@@ -22,13 +25,23 @@ final class AwaitedRepairs {
   /** When the node stops waiting for shards that do not respond. */
   private long deadline;
 
+  private long silenceNanos = CopyReporter.CATALOG_TIMEOUT_NANOS;
+
   AwaitedRepairs(World world) {
     this.world = world;
   }
 
   void begin(BitSet nearby) {
     shards.or(nearby);
-    deadline = world.now() + CopyReporter.CATALOG_TIMEOUT_NANOS;
+    deadline = world.now() + silenceNanos;
+  }
+
+  /** Notes a sign that the ring has blobs. Without one, a lost arc must not delay readiness. */
+  void blobsExist() {
+    if (silenceNanos != MAX_SILENCE_NANOS) {
+      silenceNanos = MAX_SILENCE_NANOS;
+      deadline = world.now() + silenceNanos;
+    }
   }
 
   /** Returns the shards that have not yet been complete, for reading. */
@@ -39,8 +52,10 @@ final class AwaitedRepairs {
   void answered(int shard, boolean isRepairing) {
     if (shards.get(shard)) {
       shards.set(shard, isRepairing);
-      long silence = isRepairing ? REPAIR_SILENCE_NANOS : CopyReporter.CATALOG_TIMEOUT_NANOS;
-      deadline = world.now() + Math.max(deadline - world.now(), silence);
+      deadline = world.now() + silenceNanos;
+      if (isRepairing) {
+        blobsExist();
+      }
     }
   }
 

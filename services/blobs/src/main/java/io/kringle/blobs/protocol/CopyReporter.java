@@ -137,6 +137,7 @@ final class CopyReporter implements Heartbeats.Listener {
 
   /** Reports to a shard as soon as possible, even if this node has no copies there. */
   void prompt(int shard) {
+    repairs.blobsExist();
     shard(shard).prompt();
   }
 

@@ -52,6 +52,9 @@ final class Placement {
   /** The largest number of copies that a running put has asked for; zero without a put. */
   private int putCopies;
 
+  /** Whether the latest plan had no node that could take the place of a holder. */
+  private boolean hasNoSpare;
+
   private long putStartedAt;
   private long putPolledAt;
 
@@ -125,6 +128,7 @@ final class Placement {
     if (wanted == 0) {
       return entry.holders();
     }
+    hasNoSpare = eligible(entry.holders(), candidates).findAny().isEmpty();
     List<Holder> confirmed = entry.holders().stream().filter(observations::isConfirmed).toList();
     boolean mayLeave = confirmed.size() >= achievable(wanted);
     // A first put records its complete copies in one change.
@@ -189,8 +193,12 @@ final class Placement {
   }
 
   private Stream<Peer> eligible(List<Holder> holders, PlacementCandidates candidates) {
+    return spares(holders, candidates).filter(node -> !passedOver.containsKey(node));
+  }
+
+  private Stream<Peer> spares(List<Holder> holders, PlacementCandidates candidates) {
     return candidates.nodes().stream()
-        .filter(node -> nodes.stays(node) && !passedOver.containsKey(node))
+        .filter(nodes::stays)
         .filter(node -> holders.stream().noneMatch(each -> each.node().id().equals(node.id())));
   }
 
@@ -322,8 +330,20 @@ final class Placement {
         && (hasCopyUnderWay(entry)
             || candidates
                 .get()
-                .map(nearby -> eligible(entry.holders(), nearby).findAny().isPresent())
+                .map(nearby -> spares(entry.holders(), nearby).anyMatch(n -> canCopy(entry, n)))
                 .orElse(true));
+  }
+
+  /** A node that was passed over for silence or a failed download may just have been busy. */
+  private boolean canCopy(Entry entry, Peer node) {
+    Observation last = passedOver.get(node);
+    return last == null
+        || (!last.is(CopyState.NO_SPACE)
+            && entry.holders().stream().anyMatch(each -> !isSilent(each) && isIntact(each)));
+  }
+
+  private boolean isIntact(Holder holder) {
+    return observations.of(holder).state().map(CopyState::hasAllPieces).orElse(holder.wasComplete());
   }
 
   /** Returns the nodes that probably have all, or nearly all, pieces. */
@@ -378,6 +398,10 @@ final class Placement {
     }
     if (holder.wasComplete() && !isPutting()) {
       return false;
+    }
+    if (hasNoSpare && !isPutting()) {
+      // To drop a busy node and recruit it again would only add to its load.
+      return nodes.isGone(holder.node());
     }
     long sincePut = isPutting() ? world.now() - putStartedAt : silence;
     return Math.min(silence, sincePut) > RESPONSE_TIMEOUT || nodes.isGone(holder.node());

@@ -35,6 +35,7 @@ abstract class BlobRing {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
   SimulatedRing<Kringle> ring;
+  boolean areTransfersStalled;
   private final Map<String, Disk> disks = new HashMap<>();
   private final List<String> ids = new ArrayList<>();
 
@@ -63,7 +64,7 @@ abstract class BlobRing {
         node,
         disks.get(id),
         Duration.ofSeconds(2),
-        other -> Optional.of(disks.get(other)).filter(any -> ring.isUp(ids.indexOf(other))));
+        other -> Optional.of(disks.get(other)).filter(any -> !areTransfersStalled && ring.isUp(ids.indexOf(other))));
   }
 
   @AfterEach

@@ -27,6 +27,10 @@ class BlobRollingUpdateTest extends BlobRing {
   private void addAndAwaitReadiness() {
     int added = ring.add();
     get(ring.joined(added));
+    awaitReadiness(added);
+  }
+
+  private void awaitReadiness(int added) {
     for (int tick = 0; !get(ring.node(added).health()).isReady(); tick++) {
       assertThat(tick).isLessThan(600);
       ring.run(Duration.ofMillis(100));
@@ -70,6 +74,24 @@ class BlobRollingUpdateTest extends BlobRing {
       }
     }
     assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(2));
+  }
+
+  @Test
+  void aNewcomerWhoseDownloadsTimeOutIsReadyOnlyWhenItHasTheCopies() {
+    start(3, 7);
+    List<BlobId> blobs = putAll(4);
+    get(ring.stop(0));
+    areTransfersStalled = true;
+    int added = ring.add();
+    get(ring.joined(added));
+    for (int second = 0; second < 120; second++) {
+      assertThat(get(ring.node(added).health()).isReady()).as("after %d s", second).isFalse();
+      run(1);
+    }
+
+    areTransfersStalled = false;
+    awaitReadiness(added);
+    assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).containsExactly(1, 2, added));
   }
 
   private List<BlobId> putAll(int count) {
