@@ -13,6 +13,7 @@ import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -109,7 +110,7 @@ public final class BlobCommand {
       }
     } catch (IOException unwritable) {
       throw CommandFailure.failed(
-          "cannot write the file '" + file + "': " + unwritable.getMessage());
+          "cannot write the file '" + file + "': " + FileFailures.explain(unwritable));
     }
   }
 

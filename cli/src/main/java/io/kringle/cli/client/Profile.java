@@ -2,6 +2,7 @@ package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -41,7 +42,12 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
       throw CommandFailure.usage("cannot read the profile " + file + ": " + utf16.getMessage());
     } catch (IOException | IllegalArgumentException unreadable) {
       throw CommandFailure.usage(
-          "cannot read the profile " + file + ": " + unreadable.getClass().getSimpleName());
+          "cannot read the profile "
+              + file
+              + ": "
+              + (unreadable instanceof IOException
+                  ? FileFailures.explain(unreadable)
+                  : "it is malformed"));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,8 @@ final class TrustedIssuers {
       return file.isPresent() ? trusting(file.get()) : SSLContext.getDefault();
     } catch (IOException | GeneralSecurityException unusable) {
       String source = file.map(Path::toString).orElse("the JDK");
-      throw CommandFailure.usage("cannot read certificates from " + source + ": " + unusable);
+      throw CommandFailure.usage(
+          "cannot read certificates from " + source + ": " + FileFailures.explain(unusable));
     }
   }
 

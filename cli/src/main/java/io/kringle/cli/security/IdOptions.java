@@ -1,6 +1,7 @@
 package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
@@ -54,7 +55,8 @@ final class IdOptions {
       String text = members.isPresent() ? TextInput.read(members.get()) : "";
       return ID.matcher(text).results().map(id -> Id.ofHex(id.group())).toList();
     } catch (IOException unreadable) {
-      throw CommandFailure.usage("cannot read the file of --members: " + unreadable);
+      throw CommandFailure.usage(
+          "cannot read the file of --members: " + FileFailures.explain(unreadable));
     }
   }
 

@@ -3,6 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.KringleException;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.FileFailures;
 import io.kringle.ring.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +95,8 @@ public final class InitCommand implements Runnable {
     } catch (IllegalArgumentException invalid) {
       throw CommandFailure.usage(String.valueOf(invalid.getMessage()));
     } catch (IOException | KringleException failed) {
-      throw CommandFailure.failed("cannot create " + directory + ": " + failed);
+      throw CommandFailure.failed(
+          "cannot create " + directory + ": " + FileFailures.explain(failed));
     }
     printFiles();
     printCommands(founders);

@@ -3,6 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.node.files.SecretFile;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.RingKey;
@@ -248,7 +249,7 @@ final class RingKeyFile {
     String detail =
         reason instanceof FileAlreadyExistsException
             ? "the file already exists, and nodes may depend on it"
-            : reason.getClass().getSimpleName() + ": " + reason.getMessage();
+            : FileFailures.explain(reason);
     return CommandFailure.failed(action + path + ": " + detail);
   }
 }

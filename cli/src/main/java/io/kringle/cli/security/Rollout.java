@@ -110,12 +110,17 @@ final class Rollout {
     await(issued);
   }
 
-  /** A failed copy stops nothing: the other nodes still need their files. */
+  /** A failed write or copy stops nothing: the other nodes still need their files. */
   void deliver(String node, List<Content> contents) {
     List<String> command = new ArrayList<>(List.of("sh", "-c", copy.orElse(""), "copy"));
     for (Content content : contents) {
       Path target = resolve(node).resolve(content.name());
-      write(target, content.text());
+      try {
+        write(target, content.text());
+      } catch (CommandFailure unwritable) {
+        System.err.println(node + " gets no new files: " + unwritable.getMessage());
+        return;
+      }
       command.add(target.toString());
     }
     if (copy.isEmpty()) {

@@ -6,6 +6,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
 import io.kringle.testkit.history.HistoryLine;
 import io.kringle.testkit.history.HistoryReader;
@@ -115,7 +116,8 @@ final class SimCheckCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "'" + file + "' is not a valid history: " + malformed.getMessage());
     } catch (IOException unreadable) {
-      throw CommandFailure.usage("cannot read the file '" + file + "': " + unreadable);
+      throw CommandFailure.usage(
+          "cannot read the file '" + file + "': " + FileFailures.explain(unreadable));
     }
   }
 

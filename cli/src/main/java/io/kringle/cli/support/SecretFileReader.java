@@ -1,5 +1,6 @@
 package io.kringle.cli.support;
 
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class SecretFileReader {
           "cannot read " + content + " in " + file + ": " + utf16.getMessage());
     } catch (IOException unreadable) {
       throw CommandFailure.usage(
-          "cannot read " + content + " in " + file + ": " + unreadable.getClass().getSimpleName());
+          "cannot read " + content + " in " + file + ": " + FileFailures.explain(unreadable));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.common.access.Role;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,7 +183,7 @@ final class RecoveryTokens {
         }
         saved = now;
       } catch (IOException failed) {
-        LOG.warn("cannot write {}: {}", file.get(), failed.toString());
+        LOG.warn("cannot write {}: {}", file.get(), FileFailures.explain(failed));
       }
     }
   }

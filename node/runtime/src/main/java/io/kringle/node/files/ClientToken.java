@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import io.kringle.auth.Claim;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.common.io.TextInput;
 import io.kringle.node.config.NodeConfig;
@@ -103,7 +104,7 @@ final class ClientToken {
       throw new IllegalArgumentException(
           Tokens.redact(
               "cannot read the access token from %s (kringle.token-file): %s"
-                  .formatted(file, NodeFiles.reason(unreadable))));
+                  .formatted(file, FileFailures.explain(unreadable))));
     }
   }
 

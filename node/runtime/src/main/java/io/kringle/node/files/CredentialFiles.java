@@ -1,6 +1,7 @@
 package io.kringle.node.files;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.FileFailures;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.transport.identity.Credentials;
@@ -89,7 +90,7 @@ final class CredentialFiles {
     } catch (IOException | IllegalArgumentException unusable) {
       throw ApiFailures.cannotStart(
           "cannot use the ring's certificate %s (kringle.security.issuers): %s; it must contain the output of 'kringle ring-key certificate'"
-              .formatted(issuers, NodeFiles.reason(unusable)),
+              .formatted(issuers, FileFailures.explain(unusable)),
           unusable);
     }
   }
@@ -102,7 +103,7 @@ final class CredentialFiles {
     } catch (IOException | IllegalArgumentException unusable) {
       throw ApiFailures.cannotStart(
           "cannot use the credential %s (kringle.security.credential): %s; it must contain the output of 'kringle ring-key admit --group'"
-              .formatted(file, NodeFiles.reason(unusable)),
+              .formatted(file, FileFailures.explain(unusable)),
           unusable);
     }
   }
@@ -118,7 +119,7 @@ final class CredentialFiles {
     } catch (IOException | IllegalArgumentException unusable) {
       throw ApiFailures.cannotStart(
           "cannot use %s: %s; it must contain the output of 'kringle ring-key certificate'"
-              .formatted(file, NodeFiles.reason(unusable)),
+              .formatted(file, FileFailures.explain(unusable)),
           unusable);
     }
   }
@@ -145,7 +146,7 @@ final class CredentialFiles {
   private static KringleException unusable(Path file, Exception why) {
     return ApiFailures.cannotStart(
         "cannot use the certificate %s: %s; replace it with the output of 'kringle ring-key admit'"
-            .formatted(file, NodeFiles.reason(why)),
+            .formatted(file, FileFailures.explain(why)),
         why);
   }
 

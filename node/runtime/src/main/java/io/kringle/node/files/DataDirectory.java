@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.KringleException;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
@@ -171,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
           "other users have access to the data directory {}, and the node cannot restrict its"
               + " permissions: {}",
           path,
-          NodeFiles.reason(notOurs));
+          FileFailures.explain(notOurs));
     }
   }
 
@@ -184,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
       PrivateFiles.close(records());
       PrivateFiles.close(path.resolve(SCRATCH));
     } catch (IOException notNow) {
-      LOG.debug("cannot restrict the permissions of {}: {}", path, NodeFiles.reason(notNow));
+      LOG.debug("cannot restrict the permissions of {}: {}", path, FileFailures.explain(notNow));
     }
   }
 
@@ -363,7 +364,7 @@ public final class DataDirectory implements AutoCloseable {
           ? Optional.of(Endpoint.parse(Files.readString(endpoint()).strip()))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.warn("ignoring unreadable {}: {}", endpoint(), NodeFiles.reason(unreadable));
+      LOG.warn("ignoring unreadable {}: {}", endpoint(), FileFailures.explain(unreadable));
       return Optional.empty();
     }
   }
@@ -376,7 +377,7 @@ public final class DataDirectory implements AutoCloseable {
       try {
         AtomicFile.write(endpoint(), (now + "\n").getBytes(UTF_8));
       } catch (IOException unwritable) {
-        LOG.warn("cannot write {}: {}", endpoint(), NodeFiles.reason(unwritable));
+        LOG.warn("cannot write {}: {}", endpoint(), FileFailures.explain(unwritable));
       }
     }
   }
@@ -396,7 +397,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       RecordBackups.delete(path.resolve(SCRATCH));
     } catch (IOException | UncheckedIOException failed) {
-      LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), NodeFiles.reason(failed));
+      LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), FileFailures.explain(failed));
     }
     try {
       lockFile.close();

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.KringleException;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.node.spi.ApiFailures;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Writes the small files of a node, and describes file errors for an operator. */
@@ -16,22 +16,7 @@ final class NodeFiles {
 
   /** Returns the exception that ends a start; {@code problem} names the file. */
   static KringleException failure(String problem, Exception cause) {
-    return ApiFailures.cannotStart(problem + ": " + reason(cause), cause);
-  }
-
-  /**
-   * Returns one line. It names the class of an I/O error, whose message may be just a file name.
-   */
-  static String reason(Exception cause) {
-    if (cause instanceof NoSuchFileException missing) {
-      return "there is no file " + missing.getFile();
-    }
-    String text =
-        cause instanceof IllegalArgumentException
-            ? String.valueOf(cause.getMessage())
-            : cause.getClass().getSimpleName()
-                + (cause.getMessage() == null ? "" : ": " + cause.getMessage());
-    return text.lines().findFirst().orElse("");
+    return ApiFailures.cannotStart(problem + ": " + FileFailures.explain(cause), cause);
   }
 
   /** Replaces a file atomically, or throws an exception that names it. */

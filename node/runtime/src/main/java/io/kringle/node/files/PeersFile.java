@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -67,7 +68,7 @@ public final class PeersFile {
       isFailing = false;
     } catch (IOException unwritable) {
       if (!isFailing) {
-        LOG.warn("cannot write {}: {}", file, unwritable.toString());
+        LOG.warn("cannot write {}: {}", file, FileFailures.explain(unwritable));
       }
       isFailing = true;
     }

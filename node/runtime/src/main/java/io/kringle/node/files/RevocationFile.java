@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.common.io.TextInput;
 import io.kringle.transport.identity.PeerAuthenticator;
@@ -57,7 +58,7 @@ final class RevocationFile {
       appendMissing();
       report(invalidLines);
     } catch (IOException unusable) {
-      report(Optional.of("cannot use " + file + ": " + NodeFiles.reason(unusable)));
+      report(Optional.of("cannot use " + file + ": " + FileFailures.explain(unusable)));
     }
     return fresh;
   }

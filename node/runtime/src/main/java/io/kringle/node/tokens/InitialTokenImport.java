@@ -2,6 +2,7 @@ package io.kringle.node.tokens;
 
 import io.kringle.Kringle;
 import io.kringle.auth.InitialTokens;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ public final class InitialTokenImport {
     try {
       Files.deleteIfExists(file);
     } catch (IOException kept) {
-      LOG.warn("cannot delete {}, which is no longer needed: {}", file, kept.toString());
+      LOG.warn("cannot delete {}, which is no longer needed: {}", file, FileFailures.explain(kept));
     }
   }
 }

@@ -69,7 +69,13 @@ final class BlobRetention {
       case DELETED -> delete(id);
       case PUT_RUNNING -> Action.NONE;
       case PUT_FAILED -> isKept && isEstablished ? keep(copy) : delete(id);
-      case UNLISTED -> isKept || (isEstablished && copy.isComplete()) ? keep(copy) : Action.NONE;
+      case UNLISTED -> {
+        if (copy.isDurable() && !copy.isPinned() && !isEstablished && !copy.isComplete()) {
+          // No put has counted on it, even if a new leader cannot tell that the put has failed.
+          yield delete(id);
+        }
+        yield isKept || (isEstablished && copy.isComplete()) ? keep(copy) : Action.NONE;
+      }
     };
   }
 

@@ -161,7 +161,7 @@ final class Duties {
         result -> {
           duty.isFetching = false;
           duty.endedAt = world.now();
-          duty.state = result.fold(stored -> CopyState.COMPLETE, Duties::stateAfter);
+          duty.state = result.fold(stored -> CopyState.COMPLETE, this::stateAfter);
           end.run();
           onProgress.run();
         });
@@ -174,8 +174,11 @@ final class Duties {
         : done -> world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
   }
 
-  private static CopyState stateAfter(Failure failure) {
-    return failure.kind() == Failure.Kind.NO_SPACE ? CopyState.NO_SPACE : CopyState.FAILED;
+  /** A node whose disk takes nothing counts like one that is down, so puts go on without it. */
+  private CopyState stateAfter(Failure failure) {
+    return failure.kind() == Failure.Kind.NO_SPACE && store.writeFault().isEmpty()
+        ? CopyState.NO_SPACE
+        : CopyState.FAILED;
   }
 
   /** Completes a pinned copy after a restart, or after one of its pieces has rotted. */

@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Async;
@@ -29,6 +30,9 @@ public interface LocalStore {
 
   /** Returns the bytes that further blobs can take, if cached copies are evicted. */
   Async<Long> room();
+
+  /** Returns why the disk has taken no blob at all since a write failed. Does not block. */
+  Optional<KringleException> writeFault();
 
   /** Downloads the missing pieces. A durable copy is also marked and synced. */
   Async<Boolean> fetch(Manifest manifest, boolean isDurable);

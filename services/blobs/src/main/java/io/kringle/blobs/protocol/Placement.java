@@ -225,7 +225,8 @@ final class Placement {
 
   /**
    * Returns the copies that a put needs now: all that it can get, and at least a majority if it
-   * accepts that. A full disk is no reason for fewer, and a large ring has spare nodes.
+   * accepts that. A lack of space for this blob is no reason for fewer, since the repair would then
+   * exceed the share of its token. A large ring has spare nodes.
    */
   private long needed(BlobMessage.Put put, long possible) {
     int required = required(put.copies());
@@ -284,8 +285,8 @@ final class Placement {
             : Failure.of(
                 Failure.Kind.UNAVAILABLE,
                 reason
-                    + "the others are down, or cannot download it from this node. Start them, add"
-                    + " a node, or ask for fewer copies"));
+                    + "the others are down, cannot write to their disks, or cannot download it from"
+                    + " this node. See 'kringle status', add a node, or ask for fewer copies"));
   }
 
   /** Returns the number of synced copies that live nodes, which stay, have recently reported. */
@@ -343,7 +344,11 @@ final class Placement {
   }
 
   private boolean isIntact(Holder holder) {
-    return observations.of(holder).state().map(CopyState::hasAllPieces).orElse(holder.wasComplete());
+    return observations
+        .of(holder)
+        .state()
+        .map(CopyState::hasAllPieces)
+        .orElse(holder.wasComplete());
   }
 
   /** Returns the nodes that probably have all, or nearly all, pieces. */

@@ -39,6 +39,11 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   }
 
   @Override
+  public Optional<KringleException> writeFault() {
+    return engine.writeFault();
+  }
+
+  @Override
   public Async<Long> room() {
     return done -> deliver(engine.room(), done);
   }

@@ -195,6 +195,11 @@ public final class MemoryEngine implements BlobEngine {
   }
 
   @Override
+  public Optional<KringleException> writeFault() {
+    return Optional.empty();
+  }
+
+  @Override
   public CompletionStage<Long> room() {
     long used =
         disk.files.values().stream()

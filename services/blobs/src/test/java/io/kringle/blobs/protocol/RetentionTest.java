@@ -32,6 +32,16 @@ class RetentionTest {
   }
 
   @Test
+  void anUnfinishedCopyForAPutIsDeletedWithItsEntryButOneOfAVisibleBlobIsKept() {
+    LocalCopy unfinished = new LocalCopy(MANIFEST, new BitSet(), true, false);
+    retention.decide(unfinished, Optional.of(Notice.Kind.PUT_RUNNING));
+    assertThat(retention.decide(unfinished, UNLISTED)).isEqualTo(Action.DELETE);
+
+    retention.decide(unfinished, Optional.empty());
+    assertThat(retention.decide(unfinished, UNLISTED)).isEqualTo(Action.NONE);
+  }
+
+  @Test
   void anUnlistedCopyExpiresAfterAWholeGracePeriodUnlessItIsPinned() {
     assertThat(after(Duration.ZERO, false, UNLISTED)).isEqualTo(Action.NONE);
     assertThat(after(Duration.ofDays(6), false, Optional.empty())).isEqualTo(Action.NONE);

@@ -64,7 +64,9 @@ abstract class BlobRing {
         node,
         disks.get(id),
         Duration.ofSeconds(2),
-        other -> Optional.of(disks.get(other)).filter(any -> !areTransfersStalled && ring.isUp(ids.indexOf(other))));
+        other ->
+            Optional.of(disks.get(other))
+                .filter(any -> !areTransfersStalled && ring.isUp(ids.indexOf(other))));
   }
 
   @AfterEach

@@ -50,7 +50,7 @@ class ReplacedRealNodesTest {
     }
 
     KringleBlobs blobs = nodes.getLast().blobs();
-    await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).until(() -> withAllCopies(blobs) == BLOBS);
+    await().pollInterval(Duration.ofSeconds(1)).until(() -> withAllCopies(blobs) == BLOBS);
     for (int number = 0; number < BLOBS; number++) {
       try (InputStream content = blobs.read(ids.get(number), 0, Long.MAX_VALUE).await(LIMIT)) {
         assertThat(content).hasBinaryContent(content(number));
@@ -61,7 +61,7 @@ class ReplacedRealNodesTest {
   private void addAndAwaitReadiness() {
     Kringle added = Kringle.builder().seeds(nodes.getLast().endpoint()).startAndWait();
     nodes.add(added);
-    await().atMost(LIMIT).until(() -> added.health().await(LIMIT).isReady());
+    await().until(() -> added.health().await(LIMIT).isReady());
   }
 
   /** Every fiftieth blob is too long for the catalog to carry its content. */

@@ -1,6 +1,7 @@
 package io.kringle.peers.runtime;
 
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.peers.protocol.PeerDirectory.Entry;
 import io.kringle.ring.Endpoint;
@@ -48,7 +49,8 @@ final class PeerFile {
     } catch (NoSuchFileException absent) {
       return List.of();
     } catch (IOException unreadable) {
-      LOG.warn("cannot read {}, so no peers are remembered: {}", file, unreadable.toString());
+      LOG.warn(
+          "cannot read {}, so no peers are remembered: {}", file, FileFailures.explain(unreadable));
     }
     return entries;
   }

@@ -60,6 +60,7 @@ public final class BlobStore implements AutoCloseable {
   private final ScheduledThreadPoolExecutor background =
       new ScheduledThreadPoolExecutor(
           1, BlobStore::newThread, new ThreadPoolExecutor.DiscardPolicy());
+  private final WriteProbe probe;
   private final Set<Path> strays = ConcurrentHashMap.newKeySet();
   private boolean scrubbing;
 
@@ -100,6 +101,11 @@ public final class BlobStore implements AutoCloseable {
     AtomicLong useClock = new AtomicLong(Long.MAX_VALUE / 2);
     this.context =
         new BlobFile.Context(directory, space, useClock, this::piecesLost, this::changed);
+    probe = new WriteProbe(directory, this::room, background);
+  }
+
+  public WriteProbe probe() {
+    return probe;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import java.io.EOFException;
 import java.io.IOException;
@@ -165,7 +166,7 @@ final class FileIo {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      LOG.warn("cannot delete {}: {}", file, e.toString());
+      LOG.warn("cannot delete {}: {}", file, FileFailures.explain(e));
     }
   }
 
@@ -174,7 +175,7 @@ final class FileIo {
       return interrupted();
     }
     // Java exposes ENOSPC and EDQUOT only as text.
-    String reason = cause.toString();
+    String reason = FileFailures.explain(cause);
     boolean full = reason.contains("No space left") || reason.contains("quota exceeded");
     return new KringleException(
         full ? Kind.NO_SPACE : Kind.UNAVAILABLE, action + " " + file + ": " + reason, cause);

@@ -4,6 +4,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.io.FileFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -61,7 +62,8 @@ final class Ingest implements AutoCloseable {
     } catch (ClosedByInterruptException e) {
       throw FileIo.interrupted();
     } catch (IOException e) {
-      throw new KringleException(Kind.INVALID, "cannot read " + source + ": " + e, e);
+      throw new KringleException(
+          Kind.INVALID, "cannot read " + source + ": " + FileFailures.explain(e), e);
     }
   }
 
@@ -77,7 +79,7 @@ final class Ingest implements AutoCloseable {
     } catch (IOException e) {
       throw new KringleException(
           e.getCause() instanceof KringleException known ? known.kind() : Kind.INVALID,
-          "the upload was aborted, and nothing was stored: " + e,
+          "the upload was aborted, and nothing was stored: " + FileFailures.explain(e),
           e);
     }
   }

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -100,7 +101,7 @@ final class TemporaryDirectory {
         delete(path);
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.warn("cannot delete {}: {}", path, e.toString());
+      LOG.warn("cannot delete {}: {}", path, FileFailures.explain(e));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.blobs.runtime.net;
 
+import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
@@ -18,9 +19,9 @@ import java.util.function.LongConsumer;
  * every copy that it has to any peer that asks.
  *
  * <p>All methods are thread-safe, and neither block nor throw. Each stage completes once, on any
- * thread, and fails only with a {@link io.kringle.KringleException}. Downloads of the same blob
- * share their pieces. A download fails with {@code UNAVAILABLE} after the stall timeout, {@code
- * NO_SPACE}, {@code NOT_FOUND} if the blob is {@linkplain #remove removed}, or {@code CLOSED}.
+ * thread, and fails only with a {@link KringleException}. Downloads of the same blob share their
+ * pieces. A download fails with {@code UNAVAILABLE} after the stall timeout, {@code NO_SPACE},
+ * {@code NOT_FOUND} if the blob is {@linkplain #remove removed}, or {@code CLOSED}.
  */
 public interface BlobEngine {
 
@@ -80,6 +81,9 @@ public interface BlobEngine {
 
   /** Returns the bytes that further blobs can take, if cached copies are evicted. */
   CompletionStage<Long> room();
+
+  /** Returns why the disk has taken no blob at all since a write failed. Does not block. */
+  Optional<KringleException> writeFault();
 
   /** Lists the copies of the blobs in one shard of the catalog. */
   CompletionStage<List<LocalCopy>> list(int shard);

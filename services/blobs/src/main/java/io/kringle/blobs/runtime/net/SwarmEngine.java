@@ -2,6 +2,8 @@ package io.kringle.blobs.runtime.net;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
@@ -13,6 +15,7 @@ import io.kringle.blobs.runtime.disk.BlobStore;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
 import io.kringle.common.io.Logs;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.transport.tcp.SideConnections;
@@ -167,9 +170,11 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Upload> ingest(Path file) {
-    return threads.run(
-        threads.copies,
-        () -> uploads.open(store(), hashed -> store().ingest(file, bytes -> {}, hashed)));
+    return threads
+        .run(
+            threads.copies,
+            () -> uploads.open(store(), hashed -> store().ingest(file, bytes -> {}, hashed)))
+        .exceptionallyCompose(this::probeDisk);
   }
 
   @Override
@@ -178,7 +183,20 @@ public final class SwarmEngine implements BlobEngine {
         .run(
             threads.copies,
             () -> uploads.open(store(), hashed -> store().ingest(content, bytes -> {}, hashed)))
-        .whenComplete((upload, failure) -> closeQuietly(content));
+        .whenComplete((upload, failure) -> closeQuietly(content))
+        .exceptionallyCompose(this::probeDisk);
+  }
+
+  /** Passes a failure on, once {@link #writeFault} tells whether the disk is its cause. */
+  private <T> CompletionStage<T> probeDisk(Throwable thrown) {
+    KringleException failure = ApiFailures.of(thrown);
+    if (failure.kind() != Kind.NO_SPACE && !(failure.getCause() instanceof IOException)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    return threads
+        .change(() -> store().probe().check())
+        .handle((checked, unchecked) -> failure)
+        .thenCompose(CompletableFuture::failedFuture);
   }
 
   private static void closeQuietly(InputStream content) {
@@ -213,7 +231,8 @@ public final class SwarmEngine implements BlobEngine {
                   .thenCompose(work)
                   .whenComplete((result, failure) -> hold.close());
             })
-        .thenCompose(Function.identity());
+        .thenCompose(Function.identity())
+        .exceptionallyCompose(this::probeDisk);
   }
 
   private CompletionStage<Void> download(BlobFile file) {
@@ -323,8 +342,23 @@ public final class SwarmEngine implements BlobEngine {
   }
 
   @Override
+  public Optional<KringleException> writeFault() {
+    return Optional.ofNullable(store).flatMap(present -> present.probe().fault());
+  }
+
+  @Override
   public CompletionStage<Long> room() {
-    return threads.run(threads.changes, () -> store().room());
+    return threads
+        .run(
+            threads.changes,
+            () -> {
+              long room = store().room();
+              if (room <= 0) {
+                store().probe().check();
+              }
+              return room;
+            })
+        .exceptionallyCompose(this::probeDisk);
   }
 
   @Override
