@@ -93,7 +93,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   NodeSecurity security() {
     NodeSecurity present = security;
     if (present == null) {
-      present = new NodeSecurity(config, runtime.timeOfDay()::instant);
+      present = new NodeSecurity(config, () -> runtime.timeOfDay().instant());
       security = present;
     }
     return present;

@@ -36,6 +36,7 @@ final class ScheduleChecker {
   private final String queue;
   private final Set<String> defined = new HashSet<>();
   private final Map<Long, String> byTime = new HashMap<>();
+  private final Set<String> frequentTasks = new HashSet<>();
   private boolean areClocksRight = true;
 
   private long lastAdded;
@@ -80,6 +81,9 @@ final class ScheduleChecker {
 
   /** Checks a scheduled task when it starts. */
   void begin(Run run) {
+    if (run.body().toUtf8().equals(BODY_PREFIX + OFTEN)) {
+      frequentTasks.add(run.id());
+    }
     if (run.time() == 0) {
       return;
     }
@@ -98,14 +102,18 @@ final class ScheduleChecker {
   /** Polls the frequent schedule, and returns a violation if it has stalled. */
   Optional<String> stopped(StackNode node) {
     RingSchedules schedules = node.layer(Tasks.class).schedules(queue);
-    schedules.find(OFTEN, ifOk(found -> found.ifPresent(status -> statusReceived(node, status))));
+    int begun = frequentTasks.size();
+    schedules.find(OFTEN, ifOk(found -> found.ifPresent(status -> statusReceived(node, status, begun))));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn
         ? Optional.empty()
         : Optional.of("a schedule has stalled: it has added no task for a period of " + MAX_PAUSE);
   }
 
-  private void statusReceived(StackNode node, ScheduleStatus status) {
+  private void statusReceived(StackNode node, ScheduleStatus status, int begun) {
+    if (status.added() < begun) {
+      checker.violation("%d tasks have run of a schedule that counts fewer: %s".formatted(begun, status));
+    }
     if (!status.last().equals(last)) {
       last = status.last();
       lastAdded = simulation.now();

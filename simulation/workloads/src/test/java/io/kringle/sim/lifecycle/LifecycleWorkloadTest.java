@@ -6,7 +6,6 @@ import io.kringle.sim.Figure;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.Workload;
 import io.kringle.testkit.TestSize;
 import io.kringle.workloads.Workloads;
@@ -14,13 +13,20 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The documented procedures lose nothing, and the simulation would notice if they did. */
 final class LifecycleWorkloadTest {
   private final Workload workload = LifecycleRun.workload(Workloads.ACTIVITIES);
 
   private static RunConfig only(Procedure procedure) {
-    return RunConfig.of(List.of(Procedure.values()).indexOf(procedure), FaultKind.parse("all"))
+    return only(procedure, 0);
+  }
+
+  private static RunConfig only(Procedure procedure, int round) {
+    List<Procedure> all = List.of(Procedure.values());
+    return RunConfig.of(all.indexOf(procedure) + (long) round * all.size(), FaultKind.parse("all"))
         .with(LifecycleRun.PROCEDURES, 1);
   }
 
@@ -42,16 +48,18 @@ final class LifecycleWorkloadTest {
     assertThat(second.traceHash()).isEqualTo(first.traceHash());
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Tag("long")
-  void noOperatorProcedureLosesData() {
-    int seeds = Procedure.values().length * TestSize.of(1, 10);
+  void noOperatorProcedureLosesData(Procedure procedure) {
+    for (int round = 0; round < TestSize.of(1, 10); round++) {
+      RunResult result = workload.run(only(procedure, round));
 
-    SeedRuns runs =
-        SeedRuns.run(workload::run, only(Procedure.ROLLING_RESTART), seeds, 1, any -> {});
-
-    assertThat(runs.violations()).isEmpty();
-    assertThat(runs.measurements().count(Operator.DESTROYED)).isPositive();
+      assertThat(result.violation()).as("round %d", round).isEmpty();
+      if (procedure == Procedure.REPLACE_DISKS) {
+        assertThat(result.measurements().count(Operator.DESTROYED)).isPositive();
+      }
+    }
   }
 
   @Test

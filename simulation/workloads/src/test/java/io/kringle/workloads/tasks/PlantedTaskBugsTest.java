@@ -73,8 +73,8 @@ class PlantedTaskBugsTest {
     "UNKNOWN_FIELDS_DROPPED, NO_FAULTS, 10",
     "ANSWERS_KEPT_IN_MEMORY, NEW_LEADERS, 2",
     "TIME_WITHOUT_TASK, NO_FAULTS, 1",
-    "TIMES_COUNTED_IN_MEMORY, NEW_LEADERS, 2",
-    "HANDED_OUT_TOO_EARLY, ANY_FAULTS, 82",
+    "TIMES_COUNTED_IN_MEMORY, NEW_LEADERS, 1",
+    "HANDED_OUT_TOO_EARLY, ANY_FAULTS, 84",
   })
   void simulationDetectsPlantedBug(PlantedTaskBug bug, Conditions conditions, long first) {
     Codec codec = new KryoCodec(Schemas.all());
