@@ -124,6 +124,7 @@ public final class Quorum {
   /** Whether a voter has a slow disk, and a majority that keeps up commits without it. */
   boolean mayPace(MemberProgress member) {
     return member.pressure == WritePressure.SLOW
+        && !node.pressure.isSlow()
         && replica.configuration().votes(member.peer)
         && replica.configurations.latestIndex() <= replica.commit()
         && agree(other -> other.keepsUp() && other.match > 0 && node.stays(other.peer));

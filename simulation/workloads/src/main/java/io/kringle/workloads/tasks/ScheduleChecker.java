@@ -103,7 +103,8 @@ final class ScheduleChecker {
   Optional<String> stopped(StackNode node) {
     RingSchedules schedules = node.layer(Tasks.class).schedules(queue);
     int begun = frequentTasks.size();
-    schedules.find(OFTEN, ifOk(found -> found.ifPresent(status -> statusReceived(node, status, begun))));
+    schedules.find(
+        OFTEN, ifOk(found -> found.ifPresent(status -> statusReceived(node, status, begun))));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn
         ? Optional.empty()
@@ -112,7 +113,8 @@ final class ScheduleChecker {
 
   private void statusReceived(StackNode node, ScheduleStatus status, int begun) {
     if (status.added() < begun) {
-      checker.violation("%d tasks have run of a schedule that counts fewer: %s".formatted(begun, status));
+      checker.violation(
+          "%d tasks have run of a schedule that counts fewer: %s".formatted(begun, status));
     }
     if (!status.last().equals(last)) {
       last = status.last();
