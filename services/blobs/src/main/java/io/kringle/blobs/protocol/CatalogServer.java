@@ -59,6 +59,11 @@ final class CatalogServer {
   /** Bounds the work of a tick while very many blobs lack copies, beyond one review per shard. */
   private static final int MAX_REVIEWS_PER_TICK = Shards.COUNT / 2;
 
+  /** On a slow machine, one step for all shards would delay records and liveness probes. */
+  private static final int MAX_SHARDS_PER_STEP = 32;
+
+  private static final Duration STEP_PAUSE = Duration.ofMillis(10);
+
   /** Keeps a page within one message, at three bytes per character. */
   private static final int MAX_PAGE_NAME_CHARS = 200_000;
 
@@ -145,12 +150,29 @@ final class CatalogServer {
 
   /** Supervises the shards, for as long as any has blobs. */
   private void tick() {
-    isTicking = false;
     forEach(CopySupervisor::noteAbsentHolders);
-    long busy =
-        leaders.loaded().stream().filter(each -> !each.table().unsettled().isEmpty()).count();
-    int share = (int) Math.max(1, MAX_REVIEWS_PER_TICK / Math.max(1, busy));
-    forEach(supervisor -> supervisor.reviewUnsettled(share));
+    BitSet busy = new BitSet();
+    leaders.loaded().forEach(each -> busy.set(each.shard(), !each.table().unsettled().isEmpty()));
+    review(busy, Math.max(1, MAX_REVIEWS_PER_TICK / Math.max(1, busy.cardinality())));
+  }
+
+  /** Reviews blobs of the due shards in short steps. The next tick follows the last of them. */
+  private void review(BitSet due, int share) {
+    BitSet batch = new BitSet();
+    due.stream().limit(MAX_SHARDS_PER_STEP).forEach(batch::set);
+    due.andNot(batch);
+    leaders.map(
+        leader -> {
+          if (batch.get(leader.shard())) {
+            leader.supervisor().reviewUnsettled(share);
+          }
+          return true;
+        });
+    if (!due.isEmpty()) {
+      node.world().after(STEP_PAUSE, () -> review(due, share));
+      return;
+    }
+    isTicking = false;
     if (hasBlobs()) {
       startTicking();
     }

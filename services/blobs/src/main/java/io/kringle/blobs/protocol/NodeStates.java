@@ -62,7 +62,13 @@ final class NodeStates {
     boolean hasNewcomer =
         newcomerAt.isPresent() && node.world().now() - newcomerAt.getAsLong() < TOLERANCE.toNanos();
     boolean hasLeft = departedAt.containsKey(peer) && node.ring().find(peer.id()).isEmpty();
-    return (hasNewcomer || hasLeft) && isGone(peer);
+    return (hasLeft || (hasNewcomer && !hasJustFailed(peer))) && isGone(peer);
+  }
+
+  /** An overloaded node seems dead for seconds, and replacing its copies would add to the load. */
+  private boolean hasJustFailed(Peer peer) {
+    return node.ring().isFailed(peer.id())
+        && departedAt.find(peer).filter(this::isCurrent).isPresent();
   }
 
   void unreachable(Peer peer) {

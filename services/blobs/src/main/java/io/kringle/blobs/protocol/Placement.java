@@ -326,13 +326,26 @@ final class Placement {
 
   /** Returns whether the blob lacks a copy that some node is making, or can make. */
   boolean isRepairing(Entry entry, Supplier<Optional<PlacementCandidates>> candidates) {
-    return !hasEnoughCopies(entry)
-        && !sources(entry).isEmpty()
-        && (hasCopyUnderWay(entry)
-            || candidates
-                .get()
-                .map(nearby -> spares(entry.holders(), nearby).anyMatch(n -> canCopy(entry, n)))
-                .orElse(true));
+    if (hasEnoughCopies(entry)) {
+      return false;
+    }
+    if (sources(entry).isEmpty()) {
+      return entry.holders().stream().anyMatch(this::mayReturn);
+    }
+    return (hasCopyUnderWay(entry)
+        || candidates
+            .get()
+            .map(nearby -> spares(entry.holders(), nearby).anyMatch(n -> canCopy(entry, n)))
+            .orElse(true));
+  }
+
+  /** An overloaded node is taken for dead, and returns with its copy moments later. */
+  private boolean mayReturn(Holder holder) {
+    long gone = nodes.goneFor(holder.node());
+    return holder.wasComplete()
+        && gone > 0
+        && gone < config.repairDelay().toNanos()
+        && !nodes.isSuperseded(holder.node());
   }
 
   /** A node that was passed over for silence or a failed download may just have been busy. */

@@ -94,6 +94,25 @@ class BlobRollingUpdateTest extends BlobRing {
     assertThat(blobs).allSatisfy(id -> assertThat(holders(id)).containsExactly(1, 2, added));
   }
 
+  @Test
+  void aNewcomerWaitsForASourceThatOnlySeemsDead() {
+    start(5, 8);
+    for (int number = 0; number < 20; number++) {
+      put(0, "blob" + number, BlobOptions.DEFAULT.copies(1));
+    }
+    run(30);
+    evictCaches();
+    assertThat(disk(1).files).isNotEmpty();
+    ring.pause(1, Duration.ofSeconds(50));
+    run(10);
+    int added = ring.add();
+    get(ring.joined(added));
+    run(25);
+
+    assertThat(get(ring.node(added).health()).isReady()).isFalse();
+    awaitReadiness(added);
+  }
+
   private List<BlobId> putAll(int count) {
     return IntStream.range(0, count)
         .mapToObj(number -> at(0).put(Path.of("blob" + number)))
