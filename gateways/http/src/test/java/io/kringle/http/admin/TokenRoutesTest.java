@@ -3,10 +3,12 @@ package io.kringle.http.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.KringleClock;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.http.FakeGateway;
 import io.kringle.http.MemoryTokens;
+import io.kringle.http.Stub;
 import io.kringle.http.server.Reply;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +27,9 @@ final class TokenRoutesTest {
   @BeforeEach
   void storeTokensInMemory() {
     MemoryTokens.install(gateway);
+    Stub<KringleClock> clock = new Stub<>(KringleClock.class);
+    clock.computes("now", none -> Instant.now());
+    gateway.node.returns("clock", clock.instance());
   }
 
   private Reply create(String fields) {
