@@ -41,7 +41,7 @@ public sealed class HealthCheck permits MemberHealth {
     String problem =
         Finding.STORAGE_FAILED.tag(
             ("the storage has failed (%s): free space on its disk, or repair the disk; the node"
-                 + " then reopens the storage by itself")
+                    + " then reopens the storage by itself")
                 .formatted(error));
     return new Health(false, false, List.of(problem), List.of(), List.of(), List.of());
   }
