@@ -29,7 +29,9 @@ final class AssignedIdTest {
 
   @AfterEach
   void closeAll() {
-    nodes.stream().map(Kringle::stop).toList().forEach(Await::join);
+    // A whole ring that stops this quickly may report arcs at risk, which close only logs.
+    nodes.forEach(Kringle::stop);
+    nodes.forEach(Kringle::close);
   }
 
   private static KringleBuilder builder() {
