@@ -146,7 +146,8 @@ final class SimulatedZonesTest {
       assertThat(warnings(ring))
           .containsOnly(
               "some keys would be unavailable if zone z0 failed, because it holds too many of their"
-                  + " replicas: add nodes in another zone, or correct kringle.zone");
+                  + " replicas: add nodes in another zone, or correct kringle.zone"
+                  + " [zone-critical]");
       assertThat(ring.get(ring.node(0).metrics(), SOON))
           .contains("kringle_ring_zones 2", "kringle_replication_critical_zones 1");
 
