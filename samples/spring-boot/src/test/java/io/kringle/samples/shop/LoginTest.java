@@ -67,8 +67,11 @@ final class LoginTest {
       for (int i = 1; i <= WISHES; i++) {
         assertThat(get(survivor, "/account/wishes/" + i).body()).isEqualTo(String.valueOf(i));
       }
+      // The session, its entry in the index, and the pointer from the id before the login.
+      assertThat(server.store().count(".session/shop/").await()).isEqualTo(3);
       Await.join(post(survivor, "/logout", csrf(survivor)));
-      assertThat(server.store().count(".session/shop/").await()).isZero();
+      assertThat(server.store().count(".session/shop/").await()).isEqualTo(1);
+      assertThat(get(survivor, "/account").statusCode()).isEqualTo(302);
     }
   }
 
