@@ -48,15 +48,16 @@ final class StarterCheck {
     account.setRequestProperty("Cookie", find("(SHOP=[^;]+)", login.getHeaderField("Set-Cookie")));
     find("(Hello, ada)", read(account));
 
-    // The sample's timeout is an hour, and the id from before the login is gone. The index by user
-    // keeps its entry for two hours.
+    // The sample's timeout is an hour, and the id from before the login points to the session for
+    // an hour. The index by user keeps its entry for two hours.
     List<Long> minutes = new ArrayList<>();
     first
         .getBean(Kringle.class)
         .store()
         .forEach(".session/shop/", entry -> minutes.add(entry.timeToLive().get().toMinutes()))
         .await();
-    find("^.(5\\d|60), (11\\d|120).$", minutes.toString());
+    minutes.sort(null);
+    find("^.(5\\d|60), (5\\d|60), (11\\d|120).$", minutes.toString());
   }
 
   private static String find(String regex, String text) {
