@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** A node that hangs takes connections, and says nothing on them. */
 @Timeout(60)
 class SilentNodeTest {
+  /** It may pass before or after the connection is made, and the messages differ in that. */
   private static final Duration TIMEOUT = Duration.ofMillis(50);
 
   @Test
@@ -27,7 +28,7 @@ class SilentNodeTest {
 
       assertThatThrownBy(() -> node.get("/v1/watch").stream(TIMEOUT))
           .isInstanceOf(CommandFailure.class)
-          .hasMessageContaining("did not respond: no response in time");
+          .hasMessageContaining("no response in time");
     }
   }
 
@@ -39,7 +40,7 @@ class SilentNodeTest {
 
       assertThatThrownBy(() -> node.post("/v1/blobs").awaitWhileAlive(transfer, TIMEOUT, TIMEOUT))
           .isInstanceOf(CommandFailure.class)
-          .hasMessageContaining("did not respond: no response in time");
+          .hasMessageContaining("no response in time");
       assertThat(transfer).isCancelled();
     }
   }
