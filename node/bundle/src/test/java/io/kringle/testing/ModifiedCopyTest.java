@@ -141,6 +141,70 @@ final class ModifiedCopyTest {
   }
 
   @Test
+  void aValueOfNumbersKeepsItsFieldsHoweverManyReadsComeBetween() {
+    String large = "{'balance':10,'note':'%s'}".formatted("x".repeat(600_000));
+    KringleMap<Account> map = mapOf("{'balance':20,'tier':1}", large, Account.class);
+    MapEntry<Account> first = get(map.getEntry("1"));
+    Account next = new Account(first.value().orElseThrow().balance() + 1);
+    get(map.get("2"));
+
+    get(map.putIfVersion("1", next, first.version()));
+
+    assertThat(stored().get(0)).isEqualTo("{'balance':21,'tier':1}");
+  }
+
+  @Test
+  void aValueThatBorrowsAPartInheritsOnlyIfItsSourceHasLeft() {
+    Consumer<TransactionalMap<Passenger>> borrow =
+        map -> map.put("2", new Passenger("Cy", at(map, "1").meal()));
+    Consumer<TransactionalMap<Passenger>> change =
+        map -> map.update("1", old -> Update.set(old.orElseThrow().withMeal("soup")));
+    String cy = "{'name':'Cy','meal':'fish'}";
+
+    assertThat(after(ANN, BOB, Passenger.class, borrow)).containsExactly(ANN, cy);
+    assertThat(after(ANN, BOB, Passenger.class, borrow.andThen(change)))
+        .containsExactly(ANN.replace("fish", "soup"), cy);
+    assertRefused(ANN, BOB, Passenger.class, borrow.andThen(map -> map.get("2")));
+    Consumer<TransactionalMap<Passenger>> move =
+        map -> {
+          map.put("2", at(map, "1").withMeal("soup"));
+          map.put("1", new Passenger("Di", "none"));
+        };
+    assertThat(after(ANN, BOB, Passenger.class, move))
+        .containsExactly("{'name':'Di','meal':'none'}", ANN.replace("fish", "soup"));
+  }
+
+  @Test
+  void aPutThatMixesTwoValuesIsRefusedOutsideATransactionToo() {
+    for (String other : List.of(BOB, "{'name':'Bob','meal':'fish'}")) {
+      KringleMap<Passenger> map = mapOf(ANN, other, Passenger.class);
+      Passenger ann = get(map.get("1")).orElseThrow();
+      Passenger mixed = new Passenger(get(map.get("2")).orElseThrow().name(), ann.meal());
+
+      assertThatThrownBy(() -> get(map.put("1", mixed)))
+          .hasMessageContaining("change the value with update");
+      assertThat(stored()).containsExactly(ANN, other);
+    }
+  }
+
+  @Test
+  void anUpdateThatReturnsACopyOfAnotherValueIsRefused() {
+    KringleMap<Passenger> map = mapOf(ANN, BOB, Passenger.class);
+    Passenger bob = get(map.get("2")).orElseThrow().withMeal("soup");
+    Consumer<TransactionalMap<Passenger>> inTransaction =
+        each -> {
+          Passenger other = at(each, "2").withMeal("soup");
+          each.update("1", old -> Update.set(other));
+        };
+
+    assertThatThrownBy(() -> get(map.update("1", old -> Update.set(bob))))
+        .hasMessageContaining("move the copy with put");
+    assertThatThrownBy(() -> get(node.store().transact(tx -> inTransaction.accept(tx.map(map)))))
+        .hasMessageContaining("move the copy with put");
+    assertThat(stored()).containsExactly(ANN, BOB);
+  }
+
+  @Test
   void copiesOfTheElementsOfAListKeepTheirFields() {
     String flight = "{'code':'X','passengers':[%s,%s],'gate':7}";
     UnaryOperator<Flight> change =

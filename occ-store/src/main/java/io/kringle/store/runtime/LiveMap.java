@@ -24,7 +24,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
-import io.kringle.node.spi.json.ReadValues;
+import io.kringle.store.protocol.KeyValues;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -145,16 +145,26 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   @Override
   public KringleFuture<WriteResult> put(
       String key, V value, WriteCondition condition, Optional<Duration> timeToLive) {
+    return store.calls().validating(() -> send(storeKey(key), value, condition, timeToLive));
+  }
+
+  private KringleFuture<WriteResult> send(
+      String storeKey, V value, WriteCondition condition, Optional<Duration> timeToLive) {
+    Function<byte[], KringleFuture<WriteResult>> put =
+        bytes -> store.put(storeKey, Bytes.of(bytes), condition, timeToLive, type.contentType());
+    byte[] next = write(storeKey, value);
+    if (!(condition instanceof WriteCondition.AtVersion)
+        || !store.readKeys().mayHaveUntraceableSource(value)) {
+      return put.apply(next);
+    }
+    // Not through a near cache. If this read finds another version, the put fails anyway.
     return store
         .calls()
-        .validating(
-            () ->
-                store.put(
-                    storeKey(key),
-                    Bytes.of(write(storeKey(key), value, condition)),
-                    condition,
-                    timeToLive,
-                    type.contentType()));
+        .<KeyValues.Entry>ask("get", (stack, done) -> StoreLayer.store(stack).get(storeKey, done))
+        .thenApply(stored -> stored.toStoreEntry().value())
+        .thenCompose(
+            stored ->
+                put.apply(stored.map(old -> type.continueUntraceable(old, next)).orElse(next)));
   }
 
   @Override
@@ -168,14 +178,10 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   }
 
   /** Serializes a value, which may be a modified copy of one that was read from its key. */
-  private byte[] write(String storeKey, V value, WriteCondition condition) {
-    OptionalLong expected =
-        condition instanceof WriteCondition.AtVersion at
-            ? OptionalLong.of(at.version())
-            : OptionalLong.empty();
+  private byte[] write(String storeKey, V value) {
     return store
         .readKeys()
-        .sourceOf(storeKey, expected, Objects.requireNonNull(value, "the value is null"))
+        .sourceOf(storeKey, Objects.requireNonNull(value, "the value is null"))
         .map(source -> type.write(source, value))
         .orElseGet(() -> type.write(value));
   }
@@ -183,7 +189,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   private StoreWrite write(Map.Entry<String, ? extends V> entry) {
     return new StoreWrite(
         storeKey(entry.getKey()),
-        Optional.of(write(storeKey(entry.getKey()), entry.getValue(), WriteCondition.NONE)),
+        Optional.of(write(storeKey(entry.getKey()), entry.getValue())),
         WriteCondition.NONE,
         Optional.empty(),
         type.contentType());
@@ -213,9 +219,19 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
             storeKey(key),
             stored -> {
               Optional<Original<V>> previous = original(stored);
-              return encode(previous, change.apply(previous.map(Original::value)));
+              Update<V> update = change.apply(previous.map(Original::value));
+              previous.ifPresent(old -> checkNextVersion(stored.key(), old, update));
+              return encode(previous, update);
             }),
         result -> new UpdateResult<>(result.written(), entry(result.entry())));
+  }
+
+  private void checkNextVersion(String storeKey, Original<V> previous, Update<V> update) {
+    try {
+      update.value().ifPresent(next -> store.readKeys().checkNextVersion(storeKey, previous, next));
+    } catch (IllegalArgumentException ofAnotherKey) {
+      throw new UpdateFunction.InvalidValueException(ofAnotherKey);
+    }
   }
 
   private Optional<Original<V>> original(StoreEntry stored) {
@@ -233,17 +249,11 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         : encodeWhole(update, type::write);
   }
 
-  /** Serializes a transaction's put, whose value may be a modified copy of one that was read. */
-  Update<byte[]> encodeCopy(String storeKey, Update<V> put, ReadValues read) {
-    return encodeWhole(
-        put,
-        value ->
-            read.sourceOf(storeKey, value)
-                .map(source -> type.write(source, value))
-                .orElseGet(() -> type.write(value)));
+  PayloadType<V> type() {
+    return type;
   }
 
-  private Update<byte[]> encodeWhole(Update<V> update, Function<V, byte[]> writer) {
+  Update<byte[]> encodeWhole(Update<V> update, Function<V, byte[]> writer) {
     return encode(update, writer).withContentType(update.contentType(type.contentType()));
   }
 
@@ -290,8 +300,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     if (change instanceof StoreChange.Entry entry) {
       String key = mapKey(entry.key());
       try {
-        return new MapChange.Entry<>(
-            key, entry.version(), decode(entry.key(), entry.version(), entry.value()));
+        return new MapChange.Entry<>(key, entry.version(), decode(entry.key(), entry.value()));
       } catch (KringleException undecodable) {
         return new MapChange.Undecodable<>(key, entry.version(), undecodable);
       }
@@ -333,9 +342,9 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .toList();
   }
 
-  private Optional<V> decode(String storeKey, long version, Optional<byte[]> value) {
+  private Optional<V> decode(String storeKey, Optional<byte[]> value) {
     Optional<Original<V>> read = decode(storeKey, value, type::readOriginal);
-    read.ifPresent(original -> store.readKeys().add(storeKey, version, original));
+    read.ifPresent(original -> store.readKeys().add(storeKey, original));
     return read.map(Original::value);
   }
 
@@ -377,7 +386,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
     @Override
     public Optional<V> value() {
-      return map.decode(stored.key(), stored.version(), stored.value());
+      return map.decode(stored.key(), stored.value());
     }
 
     @Override

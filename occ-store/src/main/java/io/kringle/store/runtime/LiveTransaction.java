@@ -60,6 +60,7 @@ final class LiveTransaction implements Transaction {
   public List<StoreEntry> getAll(List<String> wanted) {
     checkOpen();
     wanted.forEach(this::use);
+    wanted.forEach(readValues::seen);
     List<String> missing =
         wanted.stream()
             .filter(key -> !reads.containsKey(key) && !writes.containsKey(key))
@@ -140,6 +141,11 @@ final class LiveTransaction implements Transaction {
       tokens.merge(key, guard, Math::min);
     }
     long fencingToken = tokens.getOrDefault(key, 0L);
+    if (update.value().isPresent()) {
+      readValues.replaced(key);
+    } else if (update.writes()) {
+      readValues.deleted(key);
+    }
     if (update.value().isEmpty() && update.writes() && !reads.containsKey(key)) {
       // Deleting a key without a value must not create a version.
       writes.remove(key);
@@ -151,7 +157,6 @@ final class LiveTransaction implements Transaction {
       writes.put(key, write);
       checkBytes();
     } else if (update.writes()) {
-      readValues.deleted(key);
       writes.remove(key);
       if (current(key).isPresent()) {
         writes.put(
@@ -220,9 +225,34 @@ final class LiveTransaction implements Transaction {
     return ApiFailures.of(invalid);
   }
 
+  /** Takes the unknown fields from the copies whose sources have stayed under their own keys. */
+  private void correctCopies() {
+    try {
+      readValues
+          .corrections()
+          .forEach((key, value) -> writes.computeIfPresent(key, (same, old) -> with(old, value)));
+    } catch (IllegalArgumentException unclear) {
+      failure = Optional.of(Failure.of(Failure.Kind.INVALID, String.valueOf(unclear.getMessage())));
+    }
+  }
+
+  private static Write with(Write write, Bytes value) {
+    return new Write(
+        write.key(),
+        write.condition(),
+        Optional.of(value),
+        write.timeToLive(),
+        write.contentType(),
+        write.edit(),
+        write.token());
+  }
+
   /** Ends the run, whose function has returned or thrown. */
   <T> TransactionBody.Decision<T> end(Result<T> result) {
     hasEnded = true;
+    if (result.isOk() && failure.isEmpty()) {
+      correctCopies();
+    }
     Result<T> checked =
         failure
             .<Result<T>>map(Result::failed)

@@ -7,6 +7,7 @@ import io.kringle.node.spi.json.Original;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Implements {@link TransactionalMap}: adds the map's prefix to keys, and converts values. */
@@ -28,36 +29,47 @@ record LiveTransactionalMap<V>(LiveTransaction transaction, LiveMap<V> map, long
 
   @Override
   public void put(String key, V value) {
-    put(key, Update.set(value).withoutExpiry());
+    put(key, value, Update.set(value).withoutExpiry());
   }
 
   @Override
   public void put(String key, V value, Duration timeToLive) {
-    put(key, Update.set(value).withTimeToLive(timeToLive));
+    put(key, value, Update.set(value).withTimeToLive(timeToLive));
   }
 
-  private void put(String key, Update<V> update) {
-    write(key, storeKey -> map.encodeCopy(storeKey, update, transaction.readValues()));
+  private void put(String key, V value, Update<V> update) {
+    String storeKey = map.storeKey(key);
+    Consumer<byte[]> stage =
+        bytes -> transaction.write(storeKey, map.encodeWhole(update, same -> bytes), token);
+    checked(() -> transaction.readValues().put(storeKey, value, map.type(), stage));
   }
 
   @Override
   public void delete(String key) {
-    write(key, storeKey -> Update.delete());
+    transaction.write(map.storeKey(key), Update.delete(), token);
   }
 
   @Override
   public void update(String key, Function<Optional<V>, Update<V>> change) {
-    Optional<Original<V>> previous = read(transaction.get(map.storeKey(key)));
+    String storeKey = map.storeKey(key);
+    Optional<Original<V>> previous = read(transaction.get(storeKey));
     Update<V> update = change.apply(previous.map(Original::value));
-    write(key, storeKey -> map.encode(previous, update));
+    Runnable stage = () -> transaction.write(storeKey, map.encode(previous, update), token);
+    checked(
+        previous.isEmpty() || update.value().isEmpty()
+            ? stage
+            : () ->
+                transaction
+                    .readValues()
+                    .update(storeKey, previous.get(), update.value().get(), stage));
   }
 
-  private void write(String key, Function<String, Update<byte[]>> encoder) {
+  /** Dooms the transaction if a value cannot be written. */
+  private void checked(Runnable write) {
     transaction.checkOpen();
-    String storeKey = map.storeKey(key);
     try {
-      transaction.write(storeKey, encoder.apply(storeKey), token);
-    } catch (UpdateFunction.InvalidValueException unwritable) {
+      write.run();
+    } catch (IllegalArgumentException | UpdateFunction.InvalidValueException unwritable) {
       throw transaction.reject(String.valueOf(unwritable.getMessage()));
     }
   }

@@ -1,6 +1,8 @@
 package io.kringle.node.spi.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.common.Bytes;
+import java.util.Map;
 import java.util.Optional;
 
 /** Serializes values as JSON, and preserves the fields that their type does not declare. */
@@ -18,6 +20,25 @@ record JsonPayload<T>(JsonCodec<T> codec, Optional<String> contentType) implemen
   @Override
   public byte[] replace(Original<T> stored, T value) {
     return codec.merge(stored, value).array();
+  }
+
+  @Override
+  public byte[] continueUntraceable(byte[] stored, byte[] next) {
+    T previous;
+    try {
+      previous = read(stored);
+    } catch (MalformedEntityException ofAnotherType) {
+      return next;
+    }
+    Map<String, JsonNode> unknownFields = ReadObjects.unknownFieldsOf(previous);
+    T copy = read(next);
+    if (unknownFields.isEmpty()
+        || previous.getClass() != copy.getClass()
+        || !Parts.traceable(previous).isEmpty()) {
+      return next;
+    }
+    ReadObjects.add(copy, unknownFields);
+    return write(copy);
   }
 
   @Override

@@ -25,6 +25,14 @@ public interface PayloadType<T> {
   }
 
   /**
+   * Adds the unknown fields of a stored value to its serialized next version, if the stored one has
+   * only numbers and constants, so that no copy can be traced to it.
+   */
+  default byte[] continueUntraceable(byte[] stored, byte[] next) {
+    return next;
+  }
+
+  /**
    * Deserializes a value.
    *
    * @throws MalformedEntityException if the bytes do not match the type

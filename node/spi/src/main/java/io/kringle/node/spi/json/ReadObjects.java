@@ -38,7 +38,7 @@ final class ReadObjects {
 
   private ReadObjects() {}
 
-  private static <V> Map<Object, V> weakIdentityMap() {
+  static <V> Map<Object, V> weakIdentityMap() {
     return Caffeine.newBuilder().weakKeys().executor(Runnable::run).<Object, V>build().asMap();
   }
 
