@@ -303,20 +303,52 @@ final class SchedulesTest {
   }
 
   @Test
-  void noOccurrenceFiresTwiceWhenClocksAreSetBack() {
+  void noOccurrenceFiresTwiceWhenClocksAreSetBackByTheSkewBetweenLeaders() {
     work();
     put(Schedule.cron("* * * * *", "UTC"));
-    cluster.run(Duration.ofMinutes(10));
-    setClocks(Duration.ofMinutes(-5));
-    cluster.run(Duration.ofMinutes(4));
-    assertThat(runs).hasSizeBetween(9, 10);
-    cluster.run(Duration.ofMinutes(10));
-    assertThat(times()).doesNotHaveDuplicates().isSorted().hasSizeBetween(17, 19);
+    cluster.run(() -> runs.size() == 2, HOUR);
+    setClocks(Duration.ofSeconds(-3));
+    cluster.run(Duration.ofSeconds(150));
+    assertThat(times()).doesNotHaveDuplicates().isSorted().hasSize(4);
+  }
+
+  @Test
+  void aRunThatWasEarlyByLessThanAPeriodDoesNotSilenceTheSchedule() {
+    work();
+    put(Schedule.cron("* * * * *", "UTC"));
+    setClocks(Duration.ofSeconds(55));
+    cluster.run(Duration.ofSeconds(10));
+    setClocks(Duration.ZERO);
+    assertThat(runs).hasSize(1);
+    cluster.run(MINUTE);
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void theNextLeaderCatchesUpOnARunThatWasPlannedAfterACorrection() {
+    work();
+    setClocks(Duration.ofDays(30));
+    put(Schedule.cron("0 3 * * *", "UTC"));
+    setClocks(Duration.ZERO);
+    cluster.run(Duration.ofSeconds(2));
+    for (int i = 0; i < 20; i++) {
+      cluster.collections.moveSome();
+    }
+    setClocks(Duration.ofHours(4));
+    cluster.run(MINUTE);
+    assertThat(times()).containsExactly("2026-01-01T03:00:00Z");
   }
 
   /** Without a worker, the task that was added during the jump is left waiting for its date. */
   @ParameterizedTest
-  @CsvSource({"P30D, nothing", "P30D, new leader", "PT5M, nothing", "-P30D, nothing"})
+  @CsvSource({
+    "P30D, nothing",
+    "P30D, new leader",
+    "PT5M, nothing",
+    "PT5M, new leader",
+    "-P30D, nothing",
+    "-P30D, new leader"
+  })
   void cronResumesWithinOnePeriodAfterAClockJump(Duration jump, String event) {
     put(Schedule.cron("* * * * *", "UTC"));
     cluster.run(Duration.ofSeconds(1));

@@ -9,6 +9,7 @@ import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
@@ -39,6 +40,9 @@ final class ScheduleRunner {
 
   private static final long MISSED_AFTER_MILLIS = Duration.ofMinutes(1).toMillis();
 
+  /** The clocks of two leaders may differ by this much, which must not repeat a run. */
+  private static final long SKEW_MILLIS = TimeOfDay.TOLERANCE.multipliedBy(2).toMillis();
+
   /** The maximum number of skipped wall-clock occurrences that are counted, to bound the work. */
   private static final int MAX_COUNTED = 200;
 
@@ -54,7 +58,9 @@ final class ScheduleRunner {
   /** The schedules that were due but waiting for their previous task at the last tick. */
   private final Set<String> held = new TreeSet<>();
 
-  private final ClockCorrections corrections = new ClockCorrections();
+  /** No schedule was planned at a later time of day. That of earlier leaders is unknown. */
+  private long plannedAtMillis = Long.MAX_VALUE;
+
   private long heapBytes;
 
   private record Entry(ScheduleState item, Recurrence times, long heapBytes) {}
@@ -118,7 +124,12 @@ final class ScheduleRunner {
   }
 
   private long now(Recurrence times) {
-    return times.isByDate() ? partition.wallClock() : partition.now();
+    if (!times.isByDate()) {
+      return partition.now();
+    }
+    long now = partition.wallClock();
+    plannedAtMillis = Math.max(plannedAtMillis, now);
+    return now;
   }
 
   private Stream<Entry> active() {
@@ -153,23 +164,39 @@ final class ScheduleRunner {
     }
   }
 
-  /** The new positions are not stored, because the next leader comes to the same result. */
+  /** Plans again after the time of day has gone back. The next tick retries a rejected change. */
   private void followClock() {
-    corrections
-        .observe(partition.wallClock() - partition.now())
-        .ifPresent(wait -> List.copyOf(byName.values()).forEach(known -> rewind(known, wait)));
+    long now = partition.wallClock();
+    if (now < plannedAtMillis && List.copyOf(byName.values()).stream().allMatch(this::replan)) {
+      plannedAtMillis = now;
+    }
   }
 
-  /** Makes a cron schedule continue from now, if it is further ahead than it may wait. */
-  private void rewind(Entry known, long maxWaitMillis) {
-    Recurrence times = known.times();
-    long now = partition.wallClock();
-    if (times.isByDate() && !(times instanceof Recurrence.Once)) {
-      long latest = times.next(now + maxWaitMillis);
-      if (latest != 0 && latest < known.item().next()) {
-        index(known.item().withPaused(known.item().isPaused(), times.next(now)), times);
-      }
+  private boolean replan(Entry known) {
+    long next = nextRun(known);
+    if (next == known.item().next()) {
+      return true;
     }
+    ScheduleState item = known.item().withPaused(known.item().isPaused(), next);
+    WriteBatch draft = partition.items.batch();
+    draft.put(key(item.name()), item);
+    boolean isAccepted = partition.change(draft, 0).isEmpty();
+    if (isAccepted) {
+      index(item, known.times());
+    }
+    return isAccepted;
+  }
+
+  /** Returns the planned run, unless it lies further ahead than a cron expression allows. */
+  private long nextRun(Entry known) {
+    Recurrence times = known.times();
+    long planned = known.item().next();
+    if (!times.isByDate() || times instanceof Recurrence.Once) {
+      return planned;
+    }
+    long now = now(times);
+    long latest = times.next(now + SKEW_MILLIS);
+    return latest != 0 && latest < planned ? times.next(now) : planned;
   }
 
   private void prefetchDue(List<Entry> due) {
@@ -204,7 +231,7 @@ final class ScheduleRunner {
     return partition
         .positionOf(task)
         .filter(position -> PartitionKeys.isByDate(position) && !partition.isClaimed(position))
-        .filter(position -> partition.untilDue(position) > ClockCorrections.SHORT_WAIT_MILLIS)
+        .filter(position -> partition.untilDue(position) > SKEW_MILLIS)
         .isPresent();
   }
 
@@ -350,9 +377,6 @@ final class ScheduleRunner {
       return Result.failed(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'");
     }
     Recurrence times = read.value();
-    followClock();
-    Optional.ofNullable(byName.get(request.name()))
-        .ifPresent(known -> rewind(known, ClockCorrections.SHORT_WAIT_MILLIS));
     Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
     Optional<ScheduleState> same =
         before.map(Entry::item).filter(item -> item.times().equals(request.times()));
@@ -375,7 +399,7 @@ final class ScheduleRunner {
             request.overlaps() || times instanceof Recurrence.Once,
             request.task().withBody(Bytes.EMPTY),
             same.map(ScheduleState::isPaused).orElse(false),
-            same.map(ScheduleState::next).orElseGet(() -> times.next(now(times))),
+            same.isPresent() ? nextRun(before.orElseThrow()) : times.next(now(times)),
             before.map(known -> known.item().last()).orElse(0L),
             before.map(known -> known.item().lastTask()).orElse(""),
             before.map(known -> known.item().added()).orElse(0L),
