@@ -41,15 +41,15 @@ def run(ring):
         ring.send('GET', '/v1/kv/absent', node=off, token=token['token'], expect=(404,))
         load.await_progress()
         load.finish()
-    before = added()
     for node in ring.nodes:
         set_clock(node, '+30d')
-    ring.within(70, lambda: added() > before and not ring.findings('clock-skew'), 'the ring follows the clocks')
+    for node in ring.nodes:
+        ring.within(10, lambda: 'clock-skew' in str(ring.send('GET', '/healthz', node=node).json()),
+                    f'{node.name} names its clock')
+        ring.send('GET', '/v1/kv/absent', node=node, token=token['token'], expect=(404,))
     for node in ring.nodes:
         set_clock(node, '+0')
-    for node in ring.nodes:
-        ring.within(10, lambda: ring.send('GET', '/v1/kv/absent', node=node, token=token['token'],
-                                          expect=(401, 404)).status == 404, f'{node.name} accepts the token')
+    ring.within(10, lambda: not ring.findings('clock-skew'), 'the finding has ended')
     before = added()
     ring.within(65, lambda: added() > before, 'the schedule resumes')
     load.verify()

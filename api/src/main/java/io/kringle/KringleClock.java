@@ -28,8 +28,9 @@ public interface KringleClock {
 
   /**
    * Returns the time of day. That is the system clock, unless it differs by more than two seconds
-   * from the clocks of most neighbours, whose time then counts. It may jump in either direction, so
-   * measure elapsed time with {@link #nanos}.
+   * from the clocks of most neighbours, whose time then counts. A jump of the system clocks counts
+   * after five minutes. The result may jump in either direction, so measure elapsed time with
+   * {@link #nanos}.
    */
   Instant now();
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,12 @@ final class ClockSkewTest {
   private static final Duration MONTH = Duration.ofDays(30);
   private static final Duration WHILE = Duration.ofSeconds(10);
 
+  /** Long enough for a jump to count, and for every member to learn of that. */
+  private static final Duration LONG = Duration.ofMinutes(7);
+
   private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
+  private final Instant start = ring.node(2).clock().now();
+  private final long startNanos = ring.node(2).clock().nanos();
 
   @AfterEach
   void close() {
@@ -53,7 +59,7 @@ final class ClockSkewTest {
     ring.run(Duration.ofMinutes(2));
 
     assertSameTime(off, 1);
-    assertThat(findings(off)).singleElement().asString().contains(direction + " the other nodes");
+    assertThat(findings(off)).singleElement().asString().contains(direction + " the agreed time");
     assertThat(findings(1)).isEmpty();
     ring.skew(off, Duration.ZERO);
     assertThat(findings(off)).isEmpty();
@@ -74,23 +80,68 @@ final class ClockSkewTest {
   void ofTwoNodesTheOneThatHasNotJumpedIsBelieved() {
     ring.crash(2);
     ring.skew(0, MONTH);
-    ring.run(Duration.ofMinutes(2));
+    ring.run(LONG);
 
     assertSameTime(0, 1);
-    assertThat(findings(0)).singleElement().asString().contains("the other nodes");
+    assertThat(findings(0)).singleElement().asString().contains("the agreed time");
     assertThat(findings(1)).singleElement().asString().contains("behind the only other node");
   }
 
-  @Test
-  void aJumpOfAllClocksIsFollowedAndDeletesNoRecord() {
-    Instant before = ring.node(0).clock().now();
-    ring.node(0).store().put("key", new byte[1], Duration.ofHours(1)).await();
-    List.of(0, 1, 2).forEach(node -> ring.skew(node, MONTH));
-    ring.run(WHILE);
+  private void skew(int nodes, Duration offset) {
+    IntStream.range(0, nodes).forEach(node -> ring.skew(node, offset));
+  }
 
-    assertThat(ring.node(0).clock().now()).isAfter(before.plus(MONTH));
+  private void assertTimeIsOffBy(Duration offset) {
+    Instant expected = start.plusNanos(ring.node(2).clock().nanos() - startNanos).plus(offset);
+    for (int node = 0; node < 3; node++) {
+      assertThat(ring.node(node).clock().now()).isCloseTo(expected, within(1, ChronoUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void aLastingJumpOfAllClocksIsFollowedAndItsCorrectionCountsAtOnce() {
+    ring.node(0).store().put("key", new byte[1], Duration.ofHours(1)).await();
+    skew(3, MONTH);
+    ring.run(LONG);
+
+    assertTimeIsOffBy(MONTH);
     assertThat(findings(0)).isEmpty();
     assertThat(ring.node(0).store().get("key").await().value()).isPresent();
+    skew(3, Duration.ZERO);
+    ring.run(Duration.ofSeconds(3));
+    assertTimeIsOffBy(Duration.ZERO);
+    skew(3, MONTH);
+    ring.run(WHILE);
+    assertTimeIsOffBy(Duration.ZERO);
+  }
+
+  /** Every feature reads the time of day that this test checks; ArchitectureTest sees to that. */
+  @ParameterizedTest
+  @CsvSource({"2, P30D, false", "3, P30D, false", "3, -P30D, false", "3, P30D, true"})
+  void aPassingJumpOfMostClocksIsNamedAndHasNoEffect(int nodes, Duration jump, boolean restarts) {
+    List<String> runs = new CopyOnWriteArrayList<>();
+    KringleQueue<String> queue = ring.node(2).tasks().queue("jobs", String.class);
+    var unused = queue.work(runs::add);
+    TaskOptions soon = TaskOptions.DEFAULT.at(start.plus(Duration.ofMinutes(3)));
+    queue.enqueue("plain", soon).await();
+    queue.enqueue("expiring", soon.expireAfter(Duration.ofHours(1))).await();
+    skew(nodes, jump);
+    if (restarts) {
+      ring.crash(0);
+      ring.restart(0);
+    }
+    ring.run(Duration.ofMinutes(2));
+
+    assertTimeIsOffBy(Duration.ZERO);
+    assertThat(findings(0)).hasSize(1);
+    assertThat(findings(1)).hasSize(1);
+    skew(nodes, Duration.ZERO);
+    ring.run(WHILE);
+    assertTimeIsOffBy(Duration.ZERO);
+    assertThat(findings(0)).isEmpty();
+    assertThat(runs).isEmpty();
+    ring.run(Duration.ofMinutes(1));
+    assertThat(runs).containsExactlyInAnyOrder("plain", "expiring");
   }
 
   @Test

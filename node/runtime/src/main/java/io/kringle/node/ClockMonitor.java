@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Compares the system clock with those of the nearest members, and makes their median the node's
- * {@link TimeOfDay}. Nodes exchange system clocks, never agreed times, so an error cannot outlive
- * its cause. A member compares once a minute. Members and clients also compare every second while
- * their own clock is off.
+ * Compares the node's {@link SteadyClock} with those of the nearest members, and makes their median
+ * the node's {@link TimeOfDay}. Nodes never exchange agreed times, so an error cannot circulate. A
+ * member compares once a minute. Members and clients also compare every second while their system
+ * clock is off.
  */
 final class ClockMonitor implements RingListener {
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -38,6 +38,7 @@ final class ClockMonitor implements RingListener {
 
   private final LayerContext context;
   private final TimeOfDay time;
+  private final SteadyClock steady;
 
   /** The other clocks of the current round, as their distances from the monotonic clock. */
   private final List<Long> offsets = new ArrayList<>();
@@ -54,10 +55,11 @@ final class ClockMonitor implements RingListener {
   ClockMonitor(LayerContext context, TimeOfDay time) {
     this.context = context;
     this.time = time;
+    this.steady = new SteadyClock(time);
   }
 
   void start() {
-    time.agree(ownOffset());
+    time.agree(steady.offset());
     dueAtMillis = time.monotonicMillis();
     context.ring().listen(this);
     context
@@ -65,12 +67,8 @@ final class ClockMonitor implements RingListener {
         .onDeliver(
             NodeMessage.ClockQuery.class,
             (delivery, query, responder) ->
-                responder.reply(new NodeMessage.ClockReply(time.systemMillis())));
+                responder.reply(new NodeMessage.ClockReply(steady.millis())));
     context.world().after(TICK, this::tick);
-  }
-
-  private long ownOffset() {
-    return time.systemMillis() - time.monotonicMillis();
   }
 
   private boolean isSkewed() {
@@ -89,6 +87,7 @@ final class ClockMonitor implements RingListener {
   }
 
   private void tick() {
+    steady.tick();
     compareIfDue();
     context.world().after(TICK, this::tick);
   }
@@ -139,8 +138,8 @@ final class ClockMonitor implements RingListener {
 
   /** Of two medians, the one nearer to the previous agreement is the clock that has not jumped. */
   private void conclude() {
-    long own = ownOffset();
-    long previous = own - time.skewMillis();
+    long own = steady.offset();
+    long previous = time.millis() - time.monotonicMillis();
     List<Long> all = Stream.concat(Stream.of(own), offsets.stream()).sorted().toList();
     long lower = all.get((all.size() - 1) / 2);
     long upper = all.get(all.size() / 2);
@@ -160,8 +159,9 @@ final class ClockMonitor implements RingListener {
     if (isOff && isSkewed()) {
       report.action(
           Finding.CLOCK_SKEW,
-          "the clock of this node is %s the other nodes, whose time it uses: synchronize its clock"
-              .formatted(describe(time.skewMillis())));
+          ("the clock of this node is %s the agreed time, which the node uses: synchronize its"
+                  + " clock; if most clocks have jumped, their time counts after %s")
+              .formatted(describe(time.skewMillis()), DurationText.of(SteadyClock.DELAY)));
     } else if (!isOff && disputeMillis.isPresent()) {
       report.action(
           Finding.CLOCK_SKEW,

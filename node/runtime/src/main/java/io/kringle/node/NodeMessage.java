@@ -292,7 +292,7 @@ sealed interface NodeMessage extends Message {
   /** Asks a member for a {@link ClockReply}. */
   record ClockQuery() implements NodeMessage {}
 
-  /** A member's system clock, in milliseconds since 1970. */
+  /** A member's {@link SteadyClock}, in milliseconds since 1970. */
   record ClockReply(long millis) implements NodeMessage {}
 
   /** Asks the owner of an id for the number of hops that this message took. */

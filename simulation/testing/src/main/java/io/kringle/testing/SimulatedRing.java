@@ -303,7 +303,8 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /**
    * Sets the time of day of all nodes, which starts at {@code 2026-01-01T00:00Z}. Only schedules
-   * and {@link io.kringle.KringleClock#now} depend on it.
+   * and {@link io.kringle.KringleClock#now} depend on it. After a call of {@link #skew}, the nodes
+   * follow only after five minutes, as real nodes do.
    */
   public void timeOfDay(Instant time) {
     ahead = Duration.between(Simulation.BEGIN.plusNanos(simulation.now()), time);

@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Carries out {@link Procedure#CLOCK_JUMP}. A node whose clock alone is wrong must say so and keep
- * the right time. A schedule must run within its period once all clocks are right.
+ * Carries out {@link Procedure#CLOCK_JUMP}. A node whose clock has jumped must say so and keep the
+ * right time. A schedule must run within its period once all clocks are right.
  */
 record ClockJump(
     LifecycleContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
@@ -38,9 +38,7 @@ record ClockJump(
     terminal.note("the clocks of " + victims + " jump by " + jump);
     victims.forEach(victim -> fleet.ring().skew(victim.number, jump));
     terminal.sleep(LASTS);
-    if (victims.size() == 1) {
-      checkOutvoted(victims.get(0));
-    }
+    victims.forEach(this::checkNoticed);
     victims.forEach(victim -> fleet.ring().skew(victim.number, Duration.ZERO));
     long added = status().added();
     terminal.sleep(RESUMES);
@@ -55,7 +53,7 @@ record ClockJump(
     var unusedPurge = terminal.insist("the removal of its tasks", node -> queue(node).purge());
   }
 
-  private void checkOutvoted(SimulatedMachine victim) {
+  private void checkNoticed(SimulatedMachine victim) {
     Instant right = Simulation.BEGIN.plusNanos(context.now());
     Instant used = victim.running().orElseThrow().kringle().clock().now();
     if (Duration.between(right, used).abs().compareTo(LASTS) > 0 || !reportsSkew(victim)) {
