@@ -8,10 +8,8 @@ def run(ring):
     ring.start()
     ring.kringle('put', 'kept', 'yes')
     survivor = ring.nodes[0]
-    ring.within(10, (survivor.data / 'recovery-tokens.jsonl').exists, 'the node has a copy of the token')
     for node in ring.nodes:
         node.kill()
-    # After a restart, nothing but its disk tells the survivor of the token.
     survivor.launch()
     at = f'--node=127.0.0.1:{survivor.http_port}'
 
@@ -19,7 +17,9 @@ def run(ring):
         return ring.kringle('status', at, expect=(0, 1, 5))
 
     ring.within(60, lambda: 'arcs are unavailable' in status(), 'status names the unavailable arcs')
-    check('cannot verify the token' in ring.kringle('get', 'kept', at, expect=(5,)), 'the token permits more than a recovery')
+    # The survivor cannot know whether the token has been revoked, so only the ring key gets in.
+    alone = ring.kringle('status', at, f'--token-file={ring.directory / "admin.token"}', expect=(5,))
+    check('cannot verify the token' in alone, f'the token works without the ring: {alone}')
     arcs = re.findall(r'^ *([0-9a-f]{16})\b', ring.kringle('arc', 'list', at), re.MULTILINE)
     check(arcs, 'arc list shows no arc')
     ring.kringle('arc', 'recover', arcs[0], at, expect=(2,))

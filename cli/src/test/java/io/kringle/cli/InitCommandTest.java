@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
+import io.kringle.auth.Claim;
 import io.kringle.auth.InitialTokens;
 import io.kringle.cli.support.Exit;
 import io.kringle.node.config.NodeConfig;
@@ -180,6 +181,25 @@ class InitCommandTest {
     assertThatThrownBy(() -> start("client")).hasMessageContaining("revoked");
     assertThat(run("get greeting --profile @/admin.profile --token " + token)).isNotZero();
     assertThat(output("token list --profile @/admin.profile").lines()).hasSize(1);
+  }
+
+  @Test
+  void theRingKeyStandsInForALostTokenOfTheProfileButNotForARevokedOne() throws IOException {
+    Kringle node = startRingOfOne();
+    String token = Files.readString(file("admin.token")).strip();
+    node.store().delete(Claim.ofToken(token).orElseThrow().key()).await();
+
+    assertThat(output("token list --profile @/admin.profile")).contains("client");
+    assertThat(run("token list --profile @/admin.profile --token " + token)).isNotZero();
+    Files.move(file("ring.key"), file("offline.key"));
+    assertThat(run("token list --profile @/admin.profile")).isNotZero();
+    Files.move(file("offline.key"), file("ring.key"));
+
+    String client = Files.readString(file("client/client.token"));
+    output("token revoke " + client.strip() + " --profile @/admin.profile");
+    Files.writeString(file("admin.token"), client);
+    assertThat(run("token list --profile @/admin.profile")).isNotZero();
+    assertThat(err.toString()).contains("revoked");
   }
 
   @Test

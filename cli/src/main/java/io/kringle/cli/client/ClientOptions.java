@@ -86,7 +86,7 @@ public final class ClientOptions {
     boolean usesTls = target.nodes().stream().anyMatch(node -> node.getScheme().equals("https"));
     Optional<SSLContext> tls =
         usesTls ? Optional.of(TrustedIssuers.context(target.ca())) : Optional.empty();
-    return new NodeClient(target.nodes(), tls, target.token());
+    return new NodeClient(target.nodes(), tls, new Bearer(target.token(), target.ringKey()));
   }
 
   /** Creates a client for a command that acts on the node itself, and so must not fail over. */

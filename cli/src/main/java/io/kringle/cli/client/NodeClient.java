@@ -25,22 +25,22 @@ public final class NodeClient {
   private final List<URI> nodes;
   private final AtomicReference<URI> selected;
   private final HttpClient http;
-  private final Optional<String> token;
+  private final Bearer bearer;
 
   /** Creates a client for plain HTTP without a token. */
   public NodeClient(URI base) {
-    this(List.of(base), Optional.empty(), Optional.empty());
+    this(List.of(base), Optional.empty(), new Bearer(Optional.empty(), Optional.empty()));
   }
 
-  NodeClient(List<URI> nodes, Optional<SSLContext> tls, Optional<String> token) {
-    this(nodes, httpClient(tls), token);
+  NodeClient(List<URI> nodes, Optional<SSLContext> tls, Bearer bearer) {
+    this(nodes, httpClient(tls), bearer);
   }
 
-  private NodeClient(List<URI> nodes, HttpClient http, Optional<String> token) {
+  private NodeClient(List<URI> nodes, HttpClient http, Bearer bearer) {
     this.nodes = nodes.stream().distinct().toList();
     this.selected = new AtomicReference<>(nodes.get(0));
     this.http = http;
-    this.token = token;
+    this.bearer = bearer;
   }
 
   private static HttpClient httpClient(Optional<SSLContext> tls) {
@@ -71,6 +71,10 @@ public final class NodeClient {
     return nodes;
   }
 
+  Bearer bearer() {
+    return bearer;
+  }
+
   HttpClient http() {
     return http;
   }
@@ -81,7 +85,7 @@ public final class NodeClient {
   }
 
   NodeClient pinnedTo(URI node) {
-    return new NodeClient(List.of(node), http, token);
+    return new NodeClient(List.of(node), http, bearer);
   }
 
   /** Selects the next node, for a caller that may safely repeat its request. */
@@ -120,7 +124,6 @@ public final class NodeClient {
       ArgumentChecks.notEmpty(path.substring(start + 1, end).split("[.:]", 2)[0], value);
       path.replace(start, end + 1, PercentEncoding.encode(value));
     }
-    return new NodeRequest(this, method, path.toString())
-        .header("Authorization", token.map(text -> "Bearer " + text));
+    return new NodeRequest(this, method, path.toString());
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.UnverifiedToken;
 import io.kringle.http.route.PercentEncoding;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,6 +48,7 @@ public final class NodeRequest {
   private final StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
   private final HttpRequest.Builder builder = HttpRequest.newBuilder();
   private HttpRequest.BodyPublisher body = BodyPublishers.noBody();
+  private boolean isStreamed;
   private Optional<Duration> timeout = Optional.of(TIMEOUT);
 
   /** The node of the latest attempt. */
@@ -113,6 +115,7 @@ public final class NodeRequest {
    */
   public NodeRequest body(InputStream content, long length) {
     HttpRequest.BodyPublisher chunks = BodyPublishers.ofInputStream(() -> content);
+    isStreamed = true;
     body = length == 0 ? chunks : BodyPublishers.fromPublisher(chunks, length);
     return header("Content-Type", Optional.of("application/octet-stream"));
   }
@@ -166,7 +169,20 @@ public final class NodeRequest {
 
   /** Like {@link #exchange}, but does not block. */
   public CompletableFuture<NodeResponse> exchangeAsync() {
-    return sendAsync(BodyHandlers.ofByteArray()).thenApply(NodeResponse::of);
+    return sendAsync(BodyHandlers.ofByteArray())
+        .thenCompose(
+            response ->
+                needsRingKey(response)
+                    ? sendAsync(BodyHandlers.ofByteArray())
+                    : CompletableFuture.completedFuture(response))
+        .thenApply(NodeResponse::of);
+  }
+
+  /** A request whose token was not verified has had no effect, so it can be sent again. */
+  private boolean needsRingKey(HttpResponse<?> response) {
+    return !isStreamed
+        && response.headers().firstValue(UnverifiedToken.HEADER).isPresent()
+        && client.bearer().useRingKey(response.statusCode() == 401);
   }
 
   private <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpResponse.BodyHandler<T> handler) {
@@ -287,6 +303,7 @@ public final class NodeRequest {
 
   private HttpRequest build() {
     timeout.ifPresent(builder::timeout);
+    client.bearer().header().ifPresent(value -> builder.setHeader("Authorization", value));
     return builder.uri(base.resolve(path + query)).method(method, body).build();
   }
 

@@ -15,8 +15,11 @@ import java.util.stream.Stream;
  * <p>Options take precedence. The rest comes either from a {@link Profile} or from variables, never
  * from both, and the token of a profile goes only to the nodes of that profile. So a setting that
  * was meant for one ring sends no token to another.
+ *
+ * @param ringKey may stand in for the token of a profile, but not for one from an option
  */
-record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
+record NodeTarget(
+    List<URI> nodes, Optional<Path> ca, Optional<String> token, Optional<Path> ringKey) {
   static final String DEFAULT_URL = "http://127.0.0.1:7070";
 
   private static final String NODE_VARIABLE = "KRINGLE_NODE";
@@ -39,7 +42,8 @@ record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
         ca,
         given
             .token()
-            .or(() -> variable(environment, TokenResolver.VARIABLE).map(TokenResolver::checked)));
+            .or(() -> variable(environment, TokenResolver.VARIABLE).map(TokenResolver::checked)),
+        Optional.empty());
   }
 
   private static NodeTarget of(Options given, Profile profile) {
@@ -62,7 +66,8 @@ record NodeTarget(List<URI> nodes, Optional<Path> ca, Optional<String> token) {
     return new NodeTarget(
         nodes,
         ca,
-        given.token().or(() -> TokenResolver.find(Optional.empty(), profile.tokenFile())));
+        given.token().or(() -> TokenResolver.find(Optional.empty(), profile.tokenFile())),
+        profile.ringKey().filter(any -> given.token().isEmpty()));
   }
 
   private static Optional<Path> profileIn(Map<String, String> environment) {

@@ -14,11 +14,16 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A file with the values of {@code --node}, {@code --ca} and {@code --token-file} for one ring, as
- * Java properties. Its paths are relative to the file.
+ * A file with the values of {@code --node}, {@code --ca} and {@code --token-file} for one ring, and
+ * the place of its ring key, as Java properties. Its paths are relative to the file.
  */
-record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tokenFile) {
-  private static final List<String> KEYS = List.of("node", "ca", "token-file");
+record Profile(
+    Path file,
+    List<URI> nodes,
+    Optional<Path> ca,
+    Optional<Path> tokenFile,
+    Optional<Path> ringKey) {
+  private static final List<String> KEYS = List.of("node", "ca", "token-file", "ring-key");
 
   static Profile read(Path file) {
     Properties values = new Properties();
@@ -27,7 +32,9 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
       // The keys are not quoted: the file may be a token that was given by mistake.
       if (!values.containsKey("node") || !KEYS.containsAll(values.stringPropertyNames())) {
         throw CommandFailure.usage(
-            file + " is not a profile: it must set node, and may set only ca and token-file too");
+            file
+                + " is not a profile: it must set node, and may set only ca, token-file and"
+                + " ring-key too");
       }
       Path real = file.toRealPath();
       Optional<Path> ca = path(real, values, "ca");
@@ -37,7 +44,8 @@ record Profile(Path file, List<URI> nodes, Optional<Path> ca, Optional<Path> tok
               .map(address -> NodeTarget.url(address, ca))
               .toList(),
           ca,
-          path(real, values, "token-file"));
+          path(real, values, "token-file"),
+          path(real, values, "ring-key"));
     } catch (CharConversionException utf16) {
       throw CommandFailure.usage("cannot read the profile " + file + ": " + utf16.getMessage());
     } catch (IOException | IllegalArgumentException unreadable) {

@@ -74,6 +74,8 @@ final class RingDirectory {
       node = %s
       ca = %s
       token-file = %s
+      # Used only if the ring cannot verify the token, as after a lost majority.
+      ring-key = %s
       """;
 
   private final List<Founder> founders;
@@ -113,7 +115,8 @@ final class RingDirectory {
     SecretFile.create(directory.resolve(ADMIN_TOKEN), admin.text() + "\n");
     String urls = founders.stream().map(Founder::url).collect(Collectors.joining(","));
     SecretFile.create(
-        directory.resolve(PROFILE), PROFILE_TEXT.formatted(urls, RING_CERTIFICATE, ADMIN_TOKEN));
+        directory.resolve(PROFILE),
+        PROFILE_TEXT.formatted(urls, RING_CERTIFICATE, ADMIN_TOKEN, RING_KEY));
 
     Tokens.Created client =
         InitialTokens.generate(

@@ -5,8 +5,10 @@ import io.kringle.spi.FrontendContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,14 +18,20 @@ import java.util.function.Supplier;
 public final class Authenticator {
   private final Supplier<TokenSource> tokens;
   private final Optional<IssuedToken> local;
+  private final Supplier<List<PublicKey>> ringKeys;
   private final InstantSource clock;
   private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
   public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
-    this(tokens::source, local, InstantSource.system());
+    this(tokens::source, local, List::of, InstantSource.system());
   }
 
-  Authenticator(Supplier<TokenSource> tokens, Optional<IssuedToken> local, InstantSource clock) {
+  Authenticator(
+      Supplier<TokenSource> tokens,
+      Optional<IssuedToken> local,
+      Supplier<List<PublicKey>> ringKeys,
+      InstantSource clock) {
+    this.ringKeys = ringKeys;
     this.clock = clock;
     this.tokens = tokens;
     this.local = local;
@@ -42,6 +50,7 @@ public final class Authenticator {
             new Authenticator(
                 source(context),
                 context.data().map(Authenticator::localToken),
+                context.node().feature(TokenService.class)::ringKeys,
                 context.node().clock()::now));
   }
 
@@ -49,8 +58,6 @@ public final class Authenticator {
   private static Supplier<TokenSource> source(FrontendContext context) {
     TokenService service = context.node().feature(TokenService.class);
     TokenSource stored = Tokens.of(context).source();
-    CompletableFuture<?> ended = context.node().ended().onLoop().toCompletableFuture();
-    Tokens.of(context).recovery.follow(() -> !ended.isDone() && !service.isClient());
     TokenSource asked = new VerifiedClaims(service::verify, System::nanoTime);
     return () -> service.isClient() ? asked : stored;
   }
@@ -67,6 +74,9 @@ public final class Authenticator {
   public sealed interface Verdict {
     /** The reason to log for a caller that has presented no token. */
     String MISSING = "no token was presented";
+
+    /** The reason for rejecting a token from {@code kringle init} that has no record. */
+    String LOST = "the token is unknown: it belongs to another ring, or was lost with its range";
 
     /** Returns the reason to log if the token was not accepted. It never quotes the token. */
     default Optional<String> failure() {
@@ -95,25 +105,17 @@ public final class Authenticator {
    * @return fails if the token cannot be looked up in the ring
    */
   public CompletionStage<Verdict> authenticate(String text, InetAddress from) {
-    return authenticate(Claim.ofToken(text), from);
+    return RingKeyToken.isOne(text) && failures.retryAfter(from).isEmpty()
+        ? CompletableFuture.completedFuture(verifySigned(text, from))
+        : authenticate(Claim.ofToken(text), from);
   }
 
-  /**
-   * Authenticates a token for a step of a recovery. If the ring cannot look it up, this also
-   * accepts the admin token from {@code kringle init}, unless this node has seen it revoked.
-   */
-  public CompletionStage<Verdict> authenticateForRecovery(String text, InetAddress from) {
-    Optional<Claim> claim = Claim.ofToken(text);
-    return authenticate(claim, from)
-        .exceptionallyCompose(
-            failure ->
-                claim
-                    .flatMap(tokens.get()::forRecovery)
-                    .map(
-                        known ->
-                            CompletableFuture.<Verdict>completedFuture(
-                                new Verdict.Accepted(known.grant())))
-                    .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+  private Verdict verifySigned(String text, InetAddress from) {
+    String reason =
+        "the node does not trust this ring key, or the clocks differ by more than an hour";
+    return RingKeyToken.verify(text, ringKeys.get(), clock.instant())
+        .<Verdict>map(Verdict.Accepted::new)
+        .orElseGet(() -> reject(reason, from));
   }
 
   /** A repeated claim is no new guess: all processes of an application may have one wrong token. */
@@ -130,13 +132,20 @@ public final class Authenticator {
     }
     String reason = "the token is unknown, revoked or expired";
     return verify(claim.get())
-        .thenApply(
-            issued ->
-                issued
-                    .filter(known -> !known.isExpired(clock.instant()))
-                    .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
-                    .orElseGet(
-                        () -> isRepeated ? new Verdict.Rejected(reason) : reject(reason, from)));
+        .thenCompose(
+            issued -> {
+              if (issued.filter(known -> !known.isExpired(clock.instant())).isPresent()) {
+                return CompletableFuture.completedFuture(
+                    new Verdict.Accepted(issued.get().grant()));
+              }
+              if (!isRepeated) {
+                failures.count(from);
+              }
+              return tokens
+                  .get()
+                  .isLost(claim.get())
+                  .thenApply(isLost -> new Verdict.Rejected(isLost ? Verdict.LOST : reason));
+            });
   }
 
   private boolean wasValid(Claim claim) {
@@ -164,6 +173,10 @@ public final class Authenticator {
 
   /** Returns whether an accepted token is still valid; fails if it cannot be looked up. */
   public CompletionStage<Boolean> isStillValid(Grant grant) {
+    if (grant.id().startsWith(RingKeyToken.ID)) {
+      return CompletableFuture.completedFuture(
+          ringKeys.get().stream().map(RingKeyToken::grantOf).anyMatch(grant::equals));
+    }
     return find(grant.id())
         .thenApply(
             issued ->

@@ -51,7 +51,7 @@ public final class ClientAuthenticator {
     this.nanos = nanos;
     VerifiedClaims source = new VerifiedClaims(member, nanos);
     claims = source;
-    authenticator = new Authenticator(() -> source, Optional.empty(), clock);
+    authenticator = new Authenticator(() -> source, Optional.empty(), List::of, clock);
   }
 
   /** Authenticates a token; fails if it cannot be looked up. */

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 
 /**
  * The tokens that were made before their ring existed. Each founding node has their hashes in a
- * file, and stores them once it has joined. From then on they are ordinary tokens. Immutable.
+ * file, and stores them once it has joined. From then on they are ordinary tokens. Thread-safe.
  *
- * <p>A revoked token never returns, even if a node starts late or from a copy of its first
+ * <p>A revoked token does not return, even if a node starts late or from a copy of its first
  * directory: the node writes only absent records, and {@link Tokens#revoke} leaves a record.
  */
 public final class InitialTokens {
@@ -34,14 +34,22 @@ public final class InitialTokens {
   public static final InitialTokens NONE = new InitialTokens(List.of());
 
   /** Marks the ids of initial tokens, so that nodes without the file recognize them too. */
-  static final String ID_PREFIX = "1717a1";
+  private static final String ID_PREFIX = "1717a1";
 
   private static final int RANDOM_ID_BYTES = 5;
 
   private final List<IssuedToken> tokens;
 
+  private final Optional<Path> file;
+  private volatile boolean areStored;
+
   public InitialTokens(List<IssuedToken> tokens) {
+    this(tokens, Optional.empty());
+  }
+
+  private InitialTokens(List<IssuedToken> tokens, Optional<Path> file) {
     this.tokens = List.copyOf(tokens);
+    this.file = file;
   }
 
   /** Makes a token for all keys and topics that does not expire. */
@@ -66,10 +74,7 @@ public final class InitialTokens {
    * @throws IOException if the file is unreadable or damaged
    */
   public static InitialTokens in(Path directory) throws IOException {
-    return read(directory.resolve(FILE));
-  }
-
-  static InitialTokens read(Path file) throws IOException {
+    Path file = directory.resolve(FILE);
     List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
     List<IssuedToken> parsed =
         lines.stream()
@@ -79,11 +84,19 @@ public final class InitialTokens {
     if (parsed.size() < lines.size()) {
       throw new IOException(file + " is damaged: copy it again from another node, or delete it");
     }
-    return new InitialTokens(parsed);
+    return parsed.isEmpty() ? NONE : new InitialTokens(parsed, Optional.of(file));
   }
 
-  List<IssuedToken> all() {
-    return tokens;
+  /**
+   * Returns the tokens that stand in for absent records in a lookup that begins now. There are none
+   * once the node has stored them and deleted their file: an absent record has then been lost, and
+   * may have been a revocation.
+   */
+  public InitialTokens unstored() {
+    if (!areStored && file.filter(path -> !Files.exists(path)).isPresent()) {
+      areStored = true;
+    }
+    return areStored ? NONE : this;
   }
 
   public boolean isEmpty() {

@@ -22,7 +22,8 @@ final class Token {
   static final Pattern ID = Pattern.compile("[0-9a-f]{16}|" + LOCAL);
 
   /** Also matches a token whose secret was copied incompletely. Group 1 is the id. */
-  static final Pattern ANY_SECRET = Pattern.compile("kringle_(" + ID + ")_[A-Za-z0-9_-]*");
+  static final Pattern ANY_SECRET =
+      Pattern.compile("kringle_(" + ID + "|" + RingKeyToken.ID + ")_[A-Za-z0-9_-]*");
 
   private static final Pattern FORM = Pattern.compile("kringle_(" + ID + ")_[A-Za-z0-9_-]{43}");
   private static final int ID_BYTES = 8;

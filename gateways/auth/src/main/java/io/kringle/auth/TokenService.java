@@ -1,5 +1,7 @@
 package io.kringle.auth;
 
+import java.security.PublicKey;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -10,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 public interface TokenService {
   /** Returns whether this node is a client at present. */
   boolean isClient();
+
+  /** Returns the public keys of the authorities that this node trusts at present. */
+  List<PublicKey> ringKeys();
 
   /**
    * Verifies a claim.

@@ -2,6 +2,7 @@ package io.kringle.auth;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Looks up the tokens of the ring through a cache. A failed lookup fails its future. */
 interface TokenSource {
@@ -19,8 +20,8 @@ interface TokenSource {
     return false;
   }
 
-  /** Returns the token if it is one of the {@link RecoveryTokens}, without a lookup. */
-  default Optional<IssuedToken> forRecovery(Claim claim) {
-    return Optional.empty();
+  /** Returns whether an initial token has no record, not even that of a revocation. Never fails. */
+  default CompletionStage<Boolean> isLost(Claim claim) {
+    return CompletableFuture.completedFuture(false);
   }
 }

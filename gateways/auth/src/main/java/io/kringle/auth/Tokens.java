@@ -31,16 +31,14 @@ public final class Tokens {
 
   private final KringleStore store;
   private final InitialTokens initial;
-  final RecoveryTokens recovery;
   private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
   public Tokens(KringleStore store) {
-    this(store, InitialTokens.NONE, RecoveryTokens.none(store));
+    this(store, InitialTokens.NONE);
   }
 
-  Tokens(KringleStore store, InitialTokens initial, RecoveryTokens recovery) {
-    this.recovery = recovery;
+  Tokens(KringleStore store, InitialTokens initial) {
     this.store = store;
     this.initial = initial;
     recent = new TokenCache(this::read, System::nanoTime);
@@ -54,7 +52,7 @@ public final class Tokens {
   static Tokens in(Optional<Path> data, KringleStore store) {
     try {
       InitialTokens initial = data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
-      return new Tokens(store, initial, RecoveryTokens.in(data, store, initial));
+      return new Tokens(store, initial);
     } catch (IOException unusable) {
       throw new IllegalArgumentException(
           "cannot read the initial tokens: " + unusable.getMessage(), unusable);
@@ -122,10 +120,10 @@ public final class Tokens {
         InitialTokens.isInitial(id)
             ? markRevoked(id)
             : store.delete(KEY_PREFIX + id).thenApply(WriteResult::written);
-    return existed.thenCompose(
+    return existed.thenApply(
         result -> {
           recent.invalidate(id);
-          return recovery.revoked(id).thenApply(done -> result);
+          return result;
         });
   }
 
@@ -151,15 +149,10 @@ public final class Tokens {
 
   /** A node serves requests while it is still storing its initial tokens. */
   private CompletionStage<Optional<IssuedToken>> read(String id) {
+    Optional<IssuedToken> unstored = initial.unstored().find(id);
     return store
         .get(KEY_PREFIX + id)
-        .thenApply(entry -> entry.value().isPresent() ? parse(entry) : unstored(id));
-  }
-
-  private Optional<IssuedToken> unstored(String id) {
-    return recovery
-        .find(id)
-        .or(() -> initial.find(id).filter(token -> !RecoveryTokens.isAdmin(token)));
+        .thenApply(entry -> entry.value().isPresent() ? parse(entry) : unstored);
   }
 
   /** A record that names another id permits nothing, since that id would not revoke it. */
@@ -184,8 +177,12 @@ public final class Tokens {
       }
 
       @Override
-      public Optional<IssuedToken> forRecovery(Claim claim) {
-        return recovery.find(claim.id()).filter(claim::matches);
+      public CompletionStage<Boolean> isLost(Claim claim) {
+        return InitialTokens.isInitial(claim.id())
+            ? store
+                .get(claim.key())
+                .handle((entry, failure) -> failure == null && entry.value().isEmpty())
+            : CompletableFuture.completedFuture(false);
       }
 
       @Override

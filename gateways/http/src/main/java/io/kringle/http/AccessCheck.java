@@ -6,7 +6,7 @@ import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.access.Grant;
-import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.UnverifiedToken;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -16,7 +16,6 @@ import io.kringle.http.server.Permit;
 import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -29,16 +28,6 @@ final class AccessCheck {
   private static final String HEADER = "Authorization";
   private static final String SCHEME = "Bearer ";
   private static final String PROTOCOL = "http";
-
-  /** What an operator needs before the arc that stores the operator's token works again. */
-  private static final Set<String> RECOVERY_PATHS =
-      Set.of(
-          AdminPaths.NODE,
-          AdminPaths.NODES,
-          AdminPaths.CLIENTS,
-          AdminPaths.BACKUP,
-          AdminPaths.ARC_RECOVERY,
-          AdminPaths.GAP_RECOVERY);
 
   private final Optional<Authenticator> authenticator;
   private final AuthFailureLog failures;
@@ -64,8 +53,7 @@ final class AccessCheck {
       Grant caller = authenticator.isEmpty() ? Grant.OPEN : Grant.NOTHING;
       return enter(route, request.withCaller(caller), handler);
     }
-    CompletableFuture<Grant> caller =
-        caller(authenticator.get(), route, request).toCompletableFuture();
+    CompletableFuture<Grant> caller = caller(authenticator.get(), request).toCompletableFuture();
     if (caller.isDone()) {
       return caller.thenCompose(known -> enterWithToken(route, request.withCaller(known), handler));
     }
@@ -84,7 +72,7 @@ final class AccessCheck {
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Grant> caller(Authenticator authenticator, Route route, Request request) {
+  private CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
     List<String> values = request.http().headers().getAll(HEADER);
     if (values.size() > 1) {
       throw badRequest("a request must have at most one " + HEADER + " header");
@@ -94,24 +82,23 @@ final class AccessCheck {
       throw unauthorized("this request requires a token: " + HEADER + ": Bearer TOKEN");
     }
     String token = values.get(0).substring(SCHEME.length()).strip();
-    CompletionStage<Verdict> checked =
-        RECOVERY_PATHS.contains(route.path().toString())
-            ? authenticator.authenticateForRecovery(token, request.from())
-            : authenticator.authenticate(token, request.from());
-    return checked.handle(
-        (verdict, failure) -> {
-          if (failure != null) {
-            throw new ProblemException(
-                503,
-                "cannot verify the token, because the nodes that store it are unavailable;"
-                    + " retry later, or use this node's own token, from the file admin-token in"
-                    + " its data directory");
-          }
-          verdict
-              .failure()
-              .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
-          return granted(verdict);
-        });
+    return authenticator
+        .authenticate(token, request.from())
+        .handle(
+            (verdict, failure) -> {
+              if (failure != null) {
+                throw new ProblemException(
+                        503,
+                        "cannot verify the token, because the nodes that store it are unavailable;"
+                            + " retry later, or use this node's own token, from the file"
+                            + " admin-token in its data directory")
+                    .header(UnverifiedToken.HEADER, "true");
+              }
+              verdict
+                  .failure()
+                  .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
+              return granted(verdict);
+            });
   }
 
   private static Grant granted(Verdict verdict) {
@@ -121,7 +108,11 @@ final class AccessCheck {
       throw new ProblemException(429, "too many invalid tokens from this address")
           .retryAfter(throttled.retryAfter());
     }
-    throw unauthorized(((Verdict.Rejected) verdict).reason());
+    String reason = ((Verdict.Rejected) verdict).reason();
+    ProblemException rejection = unauthorized(reason);
+    throw reason.equals(Verdict.LOST)
+        ? rejection.header(UnverifiedToken.HEADER, "true")
+        : rejection;
   }
 
   static ProblemException unauthorized(String reason) {

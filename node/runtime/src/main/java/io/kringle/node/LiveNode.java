@@ -112,7 +112,7 @@ public final class LiveNode implements Kringle {
             memberOnly);
     List<FeatureRuntime> features = new ArrayList<>();
     Features.all().forEach(feature -> features.add(feature.runtime(context)));
-    features.add(new LiveTokens(context, new GatewayCallers()));
+    features.add(new LiveTokens(context, new GatewayCallers(), platform::ringKeys));
     features.add(new NodeMover(this, config, context, platform));
     services = new NodeServices(platform, features);
     leaving = new LeaveOperation(calls, platform, services, this::endLeft);

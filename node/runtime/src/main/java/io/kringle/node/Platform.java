@@ -15,6 +15,8 @@ import io.kringle.spi.Frontend;
 import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +84,11 @@ public interface Platform extends Waiter {
   /** Returns the data directory of a node that has a real one. */
   default Optional<Path> dataDirectory() {
     return Optional.empty();
+  }
+
+  /** Returns the keys of the authorities that a real node trusts. Thread-safe. */
+  default List<PublicKey> ringKeys() {
+    return List.of();
   }
 
   /** Returns the means to change the node's id. */

@@ -26,8 +26,11 @@ import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -219,6 +222,13 @@ final class ProcessPlatform implements Platform {
   @Override
   public Optional<SideConnections> sideConnections() {
     return Optional.of(runtime.sideConnections());
+  }
+
+  @Override
+  public List<PublicKey> ringKeys() {
+    return instances.security().identification().credentials().authorities().stream()
+        .map(X509Certificate::getPublicKey)
+        .toList();
   }
 
   @Override

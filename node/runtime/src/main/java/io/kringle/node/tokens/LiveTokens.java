@@ -7,12 +7,16 @@ import io.kringle.common.access.GatewayCallers;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import java.security.PublicKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Implements {@link TokenService} for the front ends of a running node. */
-public record LiveTokens(NodeContext context, GatewayCallers callers)
+public record LiveTokens(
+    NodeContext context, GatewayCallers callers, Supplier<List<PublicKey>> trusted)
     implements TokenService, FeatureRuntime {
   @Override
   public Map<Class<?>, Object> apis() {
@@ -27,6 +31,11 @@ public record LiveTokens(NodeContext context, GatewayCallers callers)
   @Override
   public boolean isClient() {
     return !context.memberOnly().isAllowed();
+  }
+
+  @Override
+  public List<PublicKey> ringKeys() {
+    return trusted.get();
   }
 
   @Override

@@ -46,7 +46,8 @@ public final class PeerTokens implements AccessTokens {
     this.own = own;
     this.onRejected = onRejected;
     clients =
-        new ClientAuthenticator(claim -> lookUp(node, claim, initial), System::nanoTime, clock);
+        new ClientAuthenticator(
+            claim -> lookUp(node, claim, initial.unstored()), System::nanoTime, clock);
   }
 
   /** Bypasses the queue of calls, so that a busy application does not keep clients out. */

@@ -211,6 +211,11 @@ public final class RingKey {
     return Revocation.sign(SigningKey.text(node), now, key);
   }
 
+  /** Returns the signature of a statement, whose text must differ from that of a revocation. */
+  public byte[] sign(byte[] statement) {
+    return key.sign(statement);
+  }
+
   private static String word(String what, String text) {
     if (!WORD.matcher(text).matches()) {
       throw new IllegalArgumentException(
