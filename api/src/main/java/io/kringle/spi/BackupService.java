@@ -79,6 +79,8 @@ public interface BackupService {
    * Records that have expired since the backup are left out, and no key expires sooner than before.
    * Access tokens are left out, unless the prefix selects nothing else.
    *
+   * <p>A merge can split transactions and entities, so the caller must have the operator's consent.
+   *
    * @return the number of records written
    */
   KringleFuture<Integer> merge(RestorePlan plan, String prefix, byte[] content);

@@ -38,7 +38,8 @@ final class BackupHttpTest extends GatewayFixture {
     assertProblem(write(PLAN, content), 409);
     assertProblem(send(at("/v1/restore/finish" + PLAN).POST(BodyPublishers.noBody())), 409);
     assertThat(get("/v1/kv/key").body()).isEqualTo("new");
-    assertThat(write(PLAN + "&prefix=k", content).body()).contains("\"merged\":1");
+    assertThat(write(PLAN + "&prefix=k&acceptDataLoss=true", content).body())
+        .contains("\"merged\":1");
     assertThat(get("/v1/kv/key").body()).isEqualTo("old");
   }
 

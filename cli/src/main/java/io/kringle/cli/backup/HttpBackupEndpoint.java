@@ -70,6 +70,8 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   public int write(RestorePlan plan, Optional<String> prefix, byte[] content) {
     return send(post(AdminPaths.RESTORE_PAGES, plan)
             .param("prefix", prefix)
+            // The command has asked the operator.
+            .flag("acceptDataLoss", prefix.isPresent())
             .body(content)
             .timeout(PAGE_TIMEOUT))
         .as(BackupJson.Written.class)

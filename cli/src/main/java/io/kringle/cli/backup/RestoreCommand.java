@@ -95,7 +95,7 @@ public final class RestoreCommand implements Callable<Integer> {
     BackupSummary summary = backup.summary();
     boolean isMerge = prefix.isPresent() || range.isPresent();
     if (isMerge) {
-      MergeConsent.require(prefix.orElse(""), acceptDataLoss);
+      MergeConsent.require(acceptDataLoss);
     }
     Progress progress = Progress.of("bytes restored", summary.bytes());
     ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);

@@ -77,7 +77,9 @@ public final class BackupRoutes implements RouteProvider {
             .returns(BackupJson.Begun.class)
             .to(BackupRoutes::begin),
         post("restorePage", AdminPaths.RESTORE_PAGES, ADMIN, "restores one page of a backup")
-            .parameters(Stream.concat(PLAN.stream(), Stream.of(text("prefix"))).toList())
+            .parameters(
+                Stream.concat(PLAN.stream(), Stream.of(text("prefix"), flag("acceptDataLoss")))
+                    .toList())
             .longRunning()
             .statuses(200, 409, 413, 415)
             .accepts(Body.BYTES)
@@ -127,6 +129,9 @@ public final class BackupRoutes implements RouteProvider {
   private static CompletionStage<Response> write(Request request) {
     RestorePlan plan = plan(request);
     Optional<String> prefix = request.query().text("prefix");
+    if (prefix.isPresent() && !request.query().flag("acceptDataLoss")) {
+      throw badRequest(BackupJson.MERGE_WARNING + " Set acceptDataLoss=true to merge anyway.");
+    }
     return request.read(
         BackupService.MAX_PAGE_BYTES,
         page ->

@@ -71,9 +71,23 @@ final class BackupRoutesTest {
   void aPageWithAPrefixIsMerged() {
     service.returns("merge", 5);
 
-    assertThat(gateway.send("POST /v1/restore/pages" + QUERY + "&prefix=p", "A").text())
+    assertThat(
+            gateway
+                .send("POST /v1/restore/pages" + QUERY + "&prefix=p&acceptDataLoss=true", "A")
+                .text())
         .contains("\"merged\":5");
     assertThat(service.calls()).containsExactly("merge[" + PLAN + ", p, [65]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"&prefix=p", "&prefix=", "&prefix=.kringle/", "&prefix=p&acceptDataLoss=false"})
+  void aMergeWithoutConfirmationWritesNothing(String query) {
+    service.returns("merge", 5);
+
+    gateway
+        .send("POST /v1/restore/pages" + QUERY + query, "A")
+        .assertProblem(400, "split transactions");
+    assertThat(service.calls()).isEmpty();
   }
 
   @ParameterizedTest
