@@ -54,6 +54,9 @@ public final class ConnectionFailures {
   public static final String UNTRUSTED =
       "the certificate is not trusted: pass its issuer, such as the ring's current ring.crt, with"
           + " --ca";
+  public static final String TLS_FAILED =
+      "the TLS connection has failed: read the log of the other side, and check that no proxy"
+          + " alters the traffic";
 
   private static final int MAX_CAUSES = 16;
 
@@ -83,7 +86,10 @@ public final class ConnectionFailures {
               "broken pipe",
               "closed",
               "terminated the handshake",
-              "received no bytes"));
+              "received no bytes",
+              // A peer that gives up before it has the keys sends its alert unencrypted.
+              "aead cipher fragment"),
+          new Rule(TLS_FAILED, List.of(SSLException.class)));
 
   private record Rule(String text, List<Class<?>> types, List<String> phrases) {
     Rule(String text, List<Class<?>> types, String... phrases) {
@@ -121,9 +127,6 @@ public final class ConnectionFailures {
             .map(text -> text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", ""))
             .map(text -> " (" + text.replaceAll("\\p{Cntrl}", " ") + ")")
             .orElse("");
-    return (causes.stream().anyMatch(SSLException.class::isInstance) ? "TLS" : "the connection")
-        + " failed"
-        + detail
-        + ": see the log of the node at this address";
+    return "the connection failed" + detail + ": see the log of the node at this address";
   }
 }
