@@ -88,6 +88,10 @@ class CertificateRolloutTest {
     return running.stream().map(node -> node.health().await()).toList().toString();
   }
 
+  private static String actions(Kringle node) {
+    return node.health().await().actions().toString();
+  }
+
   private void admit(String name) {
     String key = NodeKeyFile.readOrCreate(directory.resolve(name)).publicText();
     succeed(
@@ -114,6 +118,13 @@ class CertificateRolloutTest {
     try (Kringle withOldAuthority =
         Kringle.builder().config(directory.resolve("client/kringle.conf")).startAndWait()) {
       assertThat(withOldAuthority.store().get("halfway").await().version()).isPositive();
+
+      Path authority = directory.resolve("client/ring.crt");
+      Files.writeString(authority, RingKey.create("other", Instant.now()).certificatePem());
+      Await.await().until(() -> actions(withOldAuthority).contains("none of the members"));
+      withOldAuthority.store().put("refused", "yes").await();
+      Files.write(authority, Files.readAllBytes(file("ring.crt")));
+      Await.await().until(() -> !actions(withOldAuthority).contains("certificate-refused"));
     }
 
     Files.write(directory.resolve("a/node.crt"), Files.readAllBytes(old));

@@ -61,6 +61,7 @@ public final class PeerAuthenticator {
   };
 
   private final Mode mode;
+  private final SeenMembers members = new SeenMembers();
   private final InstantSource clock;
   private final Revocations revocations = new Revocations();
   private final Supplier<Credentials> source;
@@ -111,6 +112,7 @@ public final class PeerAuthenticator {
 
   /** Replaces the credentials. A transport then reopens its connections. */
   public void renew(Credentials renewed) {
+    members.retain(chain -> accepts(renewed, chain));
     shown.set(new TlsState(renewed, context(renewed)));
     revocations.retain(renewed.issuers());
     generation.incrementAndGet();
@@ -183,6 +185,9 @@ public final class PeerAuthenticator {
     try {
       List<X509Certificate> chain =
           Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+      if (credentials().isClient() && !Certificates.isClient(chain.get(0))) {
+        members.add(chain);
+      }
       return credentials().check(chain, revocations, clock.instant());
     } catch (SSLPeerUnverifiedException missing) {
       return new Unproven("the peer presented no certificate");
@@ -233,7 +238,9 @@ public final class PeerAuthenticator {
    */
   public Optional<String> objectionToRenewal(Credentials renewed) {
     Credentials own = credentials();
-    if (own.isClient() || own.issuerNames().isEmpty()) {
+    if (own.isClient()) {
+      return objectionOfClient(own, renewed);
+    } else if (own.issuerNames().isEmpty()) {
       return Optional.empty();
     }
     Instant now = clock.instant();
@@ -257,6 +264,21 @@ public final class PeerAuthenticator {
                     "the node would no longer trust '%s', which its peers may still use: keep that certificate among the trusted ones%s"
                         .formatted(name, restart))
         : Optional.empty();
+  }
+
+  /** A client that accepts none of its members anyway has nothing to lose. */
+  private Optional<String> objectionOfClient(Credentials own, Credentials renewed) {
+    List<List<X509Certificate>> seen = members.all();
+    return seen.stream().anyMatch(chain -> accepts(own, chain))
+            && seen.stream().noneMatch(chain -> accepts(renewed, chain))
+        ? Optional.of(
+            "%s has certified none of the members: put the ring's current ring.crt into kringle.security.issuers; if that is intended, restart the client"
+                .formatted(renewed.issuerNames()))
+        : Optional.empty();
+  }
+
+  private boolean accepts(Credentials own, List<X509Certificate> chain) {
+    return own.check(chain, revocations, clock.instant()) instanceof CertificateVerdict.Proven;
   }
 
   /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
