@@ -2,7 +2,9 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Kringle;
 import io.kringle.testkit.Checkout;
+import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.JvmNode;
 import io.kringle.testkit.TestCertificate;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +67,7 @@ class SecurityDocTest {
   /** Starts the node of a line on loopback, with ports that the system chooses. */
   private JvmNode start(String line) {
     assertThat(line).startsWith("./kringle node ");
-    String local = line.replace(":7070", ":0").replaceAll(" --listen \\S+", "");
+    String local = line.replace(":7070", ":0").replaceAll(" --(listen|seeds|expect) \\S+", "");
     List<String> words = new ArrayList<>(List.of(local.split(" ")));
     words.remove(0);
     for (String option : List.of("--data", "--config")) {
@@ -142,6 +145,41 @@ class SecurityDocTest {
       assertThat(bash(List.of(ring), "")).contains(node.id());
       assertThat(bash(List.of("! " + ring.replaceAll(" --ca .*", "") + " 2>&1"), ""))
           .contains("the certificate is not trusted: pass its issuer");
+    }
+  }
+
+  @Test
+  void documentedFoundersOfAPublicRingStartOneRing() throws IOException {
+    String command = configure("public.conf", code("Public rings")).get(0);
+    List<String> seeds =
+        Stream.of(command.replaceAll(".* --seeds | .*", "").split(","))
+            .map(remote -> FreeAddresses.one())
+            .toList();
+    List<Kringle> nodes =
+        seeds.stream()
+            .map(
+                own ->
+                    Kringle.builder()
+                        .config(here.resolve("public.conf"))
+                        .set("security.id-work", "8")
+                        .set("start-timeout", "2m")
+                        .listen(own)
+                        .seeds(seeds.toArray(String[]::new))
+                        .expect(Integer.parseInt(command.replaceAll(".* --expect ", "")))
+                        .start())
+            .toList()
+            .stream()
+            .map(start -> start.await())
+            .toList();
+    try {
+      nodes.get(0).store().put("bread", "fresh").await();
+
+      assertThat(nodes)
+          .hasSize(3)
+          .allSatisfy(
+              node -> assertThat(node.store().get("bread").await().text()).contains("fresh"));
+    } finally {
+      nodes.forEach(Kringle::close);
     }
   }
 

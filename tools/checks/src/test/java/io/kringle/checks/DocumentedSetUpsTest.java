@@ -28,8 +28,10 @@ final class DocumentedSetUpsTest {
       Pattern.compile("(?i)expect[\\s=:(\",]+(value: \")?([2-9]|\\{\\{)");
   private static final Pattern ALONE =
       Pattern.compile("(?i)may.?start.?ring[\\s=:(\",]+(value: \")?true|none on the first");
-  private static final Pattern FOUNDER_WITH_DATA =
-      Pattern.compile("kringle node (?!.*--seeds).*--data");
+
+  /** A command or a builder that gives a node an address which other machines can reach. */
+  private static final Pattern EXPOSED =
+      Pattern.compile("(--|\\.)(listen|advertise)[ =(\"]+(?!127\\.|localhost)[\\w.]+:\\d{4}");
 
   /** Returns the sections of the guides, and the samples and deployment files as a whole. */
   private static List<String> setUps() throws IOException {
@@ -58,12 +60,6 @@ final class DocumentedSetUpsTest {
         .anyMatch(part -> REMOTE.matcher(part).find() && !CLIENT.matcher(part).find());
   }
 
-  /** A first node with a data directory is safe until it loses its disk, so it must get seeds. */
-  private static boolean hasOneFounding(String text) {
-    return QUORUM.matcher(text).find()
-        || (FOUNDER_WITH_DATA.matcher(text).find() && text.contains("#two-rings)"));
-  }
-
   private static String title(String text) {
     return text.lines().findFirst().orElseThrow();
   }
@@ -81,8 +77,20 @@ final class DocumentedSetUpsTest {
             "tools/dist/src/main/dist/deploy/kubernetes.yaml",
             "tools/dist/src/main/dist/deploy/examples/embedded.yaml");
     assertThat(
-            remote.stream().filter(text -> !hasOneFounding(text)).map(DocumentedSetUpsTest::title))
+            remote.stream().filter(QUORUM.asPredicate().negate()).map(DocumentedSetUpsTest::title))
         .isEmpty();
+  }
+
+  /** The rest of its section cannot make up for that: readers copy the command. */
+  @Test
+  void everyCommandThatExposesANodeNamesItsSeeds() throws IOException {
+    assertThat(
+            setUps().stream()
+                .filter(text -> title(text).contains(".md: "))
+                .flatMap(text -> text.replaceAll("\\\\\n|\n *(?=\\.\\w+\\()", " ").lines())
+                .filter(EXPOSED.asPredicate()))
+        .isNotEmpty()
+        .allSatisfy(command -> assertThat(command).containsPattern("(--|\\.)seeds"));
   }
 
   @Test
