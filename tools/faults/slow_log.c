@@ -1,4 +1,5 @@
-/* For LD_PRELOAD: delays each write to a write-ahead log of RocksDB while the file $SLOW_LOG_SWITCH exists. */
+/* For LD_PRELOAD: delays each write to a write-ahead log of RocksDB while the file $SLOW_LOG_SWITCH exists,
+   and blocks it while the file $STALLED_LOG_SWITCH exists. */
 #define _GNU_SOURCE
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,9 +16,16 @@ static int is_write_ahead_log(int descriptor) {
   return readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/records/") && strstr(path, ".log");
 }
 
+static int is_on(const char *variable) {
+  const char *file = getenv(variable);
+  return file && access(file, F_OK) == 0;
+}
+
 ssize_t write(int descriptor, const void *bytes, size_t count) {
-  const char *is_slow = getenv("SLOW_LOG_SWITCH");
-  if (is_slow && access(is_slow, F_OK) == 0 && is_write_ahead_log(descriptor)) {
+  if (is_on("SLOW_LOG_SWITCH") && is_write_ahead_log(descriptor)) {
+    usleep(DELAY_MICROS);
+  }
+  while (is_on("STALLED_LOG_SWITCH") && is_write_ahead_log(descriptor)) {
     usleep(DELAY_MICROS);
   }
   return syscall(SYS_write, descriptor, bytes, count);

@@ -30,13 +30,19 @@ def write(ring, node, writer, stop, latencies):
     return None
 
 
-def run(ring):
-    slow, *fast = ring.nodes
-    shim = ring.work / 'slow_log.so'
-    switch = ring.work / 'slow'
+def preload(node, variable):
+    """Returns the file that switches a fault of slow_log.c on."""
+    shim = node.ring.work / 'slow_log.so'
+    switch = node.ring.work / 'switch'
     source = Path(__file__).parent.parent / 'slow_log.c'
     subprocess.run([need('gcc', 'gcc'), '-O2', '-shared', '-fPIC', '-o', shim, source], check=True)
-    slow.environment = {'LD_PRELOAD': str(shim), 'SLOW_LOG_SWITCH': str(switch)}
+    node.environment = {'LD_PRELOAD': str(shim), variable: str(switch)}
+    return switch
+
+
+def run(ring):
+    slow, *fast = ring.nodes
+    switch = preload(slow, 'SLOW_LOG_SWITCH')
     ring.start()
     slow_id = ring.send('GET', '/v1/ring', node=slow).json()['id']
 

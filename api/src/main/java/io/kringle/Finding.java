@@ -44,8 +44,10 @@ public enum Finding {
   DATA_SET_ASIDE,
   /** A node rejects writes, because its disk is nearly full. */
   DISK_NEARLY_FULL,
-  /** The disk of a node is slow or stalled. */
+  /** The disk of a node is slow. */
   DISK_SLOW,
+  /** Writes to the disk of a node do not return. */
+  DISK_STALLED,
   /** A node does not know yet whether its disk holds its latest data. */
   DISK_UNVERIFIED,
   /** The handlers of durable entities take seconds. */

@@ -67,7 +67,8 @@ public final class NodeClient {
     return nodes.size();
   }
 
-  List<URI> nodes() {
+  /** Returns the addresses of all nodes. */
+  public List<URI> nodes() {
     return nodes;
   }
 
@@ -84,8 +85,15 @@ public final class NodeClient {
     return pinnedTo(base());
   }
 
-  NodeClient pinnedTo(URI node) {
+  /** Returns a client for one of the {@link #nodes}. */
+  public NodeClient pinnedTo(URI node) {
     return new NodeClient(List.of(node), http, bearer);
+  }
+
+  /** Returns a client for the other nodes, of which there must be one. */
+  public NodeClient without(List<URI> some) {
+    return new NodeClient(
+        nodes.stream().filter(node -> !some.contains(node)).toList(), http, bearer);
   }
 
   /** Selects the next node, for a caller that may safely repeat its request. */

@@ -111,6 +111,13 @@ record RingStatus(
         health, nodes, problems, risks, actions, warnings, hints, Optional.of(first));
   }
 
+  /** Puts further problems before those that they have probably caused. */
+  RingStatus withCauses(List<String> causes) {
+    String verdict = health.equals(OK) && !causes.isEmpty() ? DEGRADED : health;
+    List<String> all = Stream.concat(causes.stream(), problems.stream()).toList();
+    return new RingStatus(verdict, nodes, all, risks, actions, warnings, hints, clients);
+  }
+
   private static List<String> hints(List<Row> rows) {
     List<String> hints = new ArrayList<>(unevenness(rows));
     if (rows.size() > 1 && rows.stream().map(Row::zone).distinct().count() == 1) {

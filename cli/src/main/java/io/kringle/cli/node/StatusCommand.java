@@ -65,8 +65,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    NodeClient client = node.client();
-    RingStatus status = withClients(awaitOk(client), client);
+    RingStatus status = awaitOk(node.client());
     node.print(status, format(status));
     return status.exitCode();
   }
@@ -93,10 +92,13 @@ public final class StatusCommand implements Callable<Integer> {
     while (true) {
       boolean isLast = wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
       try {
-        RingStatus status = RingStatus.of(RingPages.read(client));
+        FailedDisks disks = new FailedDisks(client);
+        NodeClient usable = disks.usable();
+        RingStatus listed = RingStatus.of(RingPages.read(usable));
+        RingStatus status = listed.withCauses(disks.besides(listed.problems()));
         members = status.nodes().size();
         if (isLast || status.exitCode() == Exit.DONE) {
-          return status;
+          return withClients(status, usable);
         }
         Stream.concat(status.problems().stream(), status.risks().stream())
             .findFirst()

@@ -133,6 +133,23 @@ class FailingDiskTest {
   }
 
   @Test
+  void aNodeWhoseWritesDoNotReturnIsNamedAndIsNotLiveUntilTheyDo() {
+    ring.slowDisk(0, Duration.ofSeconds(40));
+    write(8, 25);
+
+    assertThat(health(0).isLive()).isFalse();
+    String name = ring.node(0).members().self().name();
+    assertThat(status().problems())
+        .anyMatch(line -> line.startsWith(name) && line.contains(Finding.DISK_STALLED.code()));
+
+    ring.slowDisk(0, QUICK);
+    write(8, 60);
+    assertThat(health(0).isReady()).isTrue();
+    assertThat(status().isOk()).isTrue();
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
   void aSlowReplicaCatchesUpAndServesWhenAFastOneFails() {
     ring.slowDisk(0, Duration.ofMillis(200));
     write(8, 10);

@@ -274,6 +274,11 @@ public final class Replication {
     return node.pressure.symptom();
   }
 
+  /** Returns how long a commit takes, or has taken so far, if the disk is slow. */
+  public Optional<Duration> slowCommits() {
+    return node.storage.slowCommits();
+  }
+
   /** Describes the problem that keeps this node's disk from being used, if any. */
   public Optional<String> diskProblem() {
     return diskCheck.problem();

@@ -130,7 +130,7 @@ public final class NodeRoutes implements RouteProvider {
             .to(request -> probe(request, health -> health.isReady() ? OK : UNAVAILABLE)),
         get(
                 "getHealth",
-                "/healthz",
+                AdminPaths.HEALTH,
                 MONITOR,
                 "lists the problems of the node, and what needs action")
             .returns(Body.json(RingJson.Probe.class), 200, 503)

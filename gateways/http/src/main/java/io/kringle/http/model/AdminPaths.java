@@ -19,6 +19,7 @@ public final class AdminPaths {
   public static final String TOKENS = "/v1/tokens";
   public static final String TOKEN = TOKENS + "/{token}";
   public static final String LIVENESS = "/livez";
+  public static final String HEALTH = "/healthz";
 
   private AdminPaths() {}
 }

@@ -7,6 +7,7 @@ import io.kringle.node.spi.Layers;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.RingView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,6 +22,15 @@ public sealed class HealthCheck permits MemberHealth {
   /** The maximum number of peers that one message names, and of named collections. */
   static final int NAMED = 8;
 
+  /** The finding for a stalled disk. It has no duration, so that reports of it can be merged. */
+  public static final String STALLED_DISK =
+      Finding.DISK_STALLED.tag(
+          "the disk is stalled, and writes to it do not return: repair the disk or its mount, and"
+              + " the node continues by itself, or else replace the node");
+
+  /** CockroachDB's limit for a sync. */
+  private static final Duration MAX_COMMIT_TIME = Duration.ofSeconds(20);
+
   private final RingView ring;
   final Replication replication;
 
@@ -32,8 +42,7 @@ public sealed class HealthCheck permits MemberHealth {
 
   /** Returns the health of a node that does not respond. */
   public static Health dead(String reason) {
-    return new Health(
-        false, false, List.of(Finding.NODE_NOT_LIVE.tag(reason)), List.of(), List.of(), List.of());
+    return notLive(Finding.NODE_NOT_LIVE.tag(reason));
   }
 
   /** Returns the health of a node whose storage has failed with the given error. */
@@ -43,6 +52,16 @@ public sealed class HealthCheck permits MemberHealth {
             ("the storage has failed (%s): free space on its disk, or repair the disk; the node"
                     + " then reopens the storage by itself")
                 .formatted(error));
+    return notLive(problem);
+  }
+
+  /** Returns whether a commit of this duration means that the disk is stalled. */
+  public static boolean isStalled(Duration commit) {
+    return commit.compareTo(MAX_COMMIT_TIME) > 0;
+  }
+
+  /** Returns the health of a node that has one fatal problem, which must end with its code. */
+  public static Health notLive(String problem) {
     return new Health(false, false, List.of(problem), List.of(), List.of(), List.of());
   }
 
@@ -70,6 +89,9 @@ public sealed class HealthCheck permits MemberHealth {
     Optional<String> storageFailure = replication.storageFailure();
     if (storageFailure.isPresent()) {
       return storageFailed(storageFailure.get());
+    }
+    if (replication.slowCommits().filter(HealthCheck::isStalled).isPresent()) {
+      return notLive(STALLED_DISK);
     }
     HealthReport report = new HealthReport();
     if (!ring.isActive()) {

@@ -17,6 +17,7 @@ import io.kringle.transport.tcp.TcpTransport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -55,8 +56,13 @@ final class NodeRuntime {
             .withFallback(ConfigFactory.defaultReference(NodeRuntime.class.getClassLoader()))
             .resolve();
     system = ActorSystem.create(Behaviors.empty(), name, config);
-    long every = EventLoopWatchdog.TICK_INTERVAL.toNanos();
-    var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
+    repeatOffLoop(EventLoopWatchdog.TICK_INTERVAL, watch::tick);
+  }
+
+  /** Repeats a check that must also run while the event loop is blocked. It must not block. */
+  void repeatOffLoop(Duration interval, Runnable check) {
+    long every = interval.toNanos();
+    var unused = watcher.scheduleAtFixedRate(check, every, every, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the recorder of fsync durations, in nanoseconds, which outlives restarts. */

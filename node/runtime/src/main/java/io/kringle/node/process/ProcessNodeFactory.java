@@ -18,6 +18,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -73,16 +74,9 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     }
   }
 
-  /** Names the disk if it is the reason why the node does not respond. */
-  void explainSilence(HealthReport report) {
-    Optional.ofNullable(last)
-        .flatMap(ProcessNode::slowCommits)
-        .ifPresent(
-            time ->
-                report.problem(
-                    Finding.DISK_SLOW,
-                    "the disk blocks the node (a write takes %d ms): repair or replace the disk"
-                        .formatted(time.toMillis())));
+  /** Returns how long a commit takes, if the disk is slow. Thread-safe. */
+  Optional<Duration> slowCommits() {
+    return Optional.ofNullable(last).flatMap(ProcessNode::slowCommits);
   }
 
   /** Returns the effective value of {@code kringle.security.mode}. */

@@ -50,6 +50,8 @@ final class ProcessPlatform implements Platform {
   /** The event loop counts as blocked after this time without a response. */
   private static final Duration STUCK = Duration.ofSeconds(1);
 
+  private static final Duration STALL_LOG_INTERVAL = Duration.ofSeconds(10);
+
   /** The time for closing sockets and files, after all timeouts of a stop. */
   private static final Duration CLOSE_TIME = Duration.ofSeconds(30);
 
@@ -77,6 +79,7 @@ final class ProcessPlatform implements Platform {
     pool = new HandlerPool(max, threads, new LoopAlarm(), onLoop);
     clock = new LoopClock(pool.concurrent("a task scheduled on KringleClock", 1));
     instances = new ProcessNodeFactory(config, runtime);
+    runtime.repeatOffLoop(STALL_LOG_INTERVAL, this::logStalledDisk);
   }
 
   // Justification for catching everything: a failure of the application's code, even an Error, must
@@ -190,23 +193,36 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public CompletionStage<Health> health(CompletionStage<Health> ofTheLayers) {
-    CompletableFuture<Health> stuck = new CompletableFuture<>();
-    stuck.completeOnTimeout(
-        HealthCheck.dead("the node has not responded for " + STUCK.toMillis() + " ms"),
-        STUCK.toNanos(),
-        TimeUnit.NANOSECONDS);
+    CompletionStage<Health> stuck =
+        new CompletableFuture<Duration>()
+            .completeOnTimeout(STUCK, STUCK.toNanos(), TimeUnit.NANOSECONDS)
+            .thenApply(this::explainSilence);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
         .thenApply(
             health -> {
               HealthReport report = new HealthReport();
               instances.health(report);
-              if (!health.isLive()) {
-                instances.explainSilence(report);
-              }
               runtime.health(report);
               return HealthCheck.with(health, report);
             });
+  }
+
+  /** Names the disk if it is the reason why the node does not respond. */
+  private Health explainSilence(Duration silence) {
+    Optional<Duration> commit = instances.slowCommits();
+    if (commit.filter(time -> time.compareTo(silence) >= 0).isPresent()) {
+      return HealthCheck.notLive(HealthCheck.STALLED_DISK);
+    }
+    return HealthCheck.dead(
+        "the node has not responded for %d ms%s"
+            .formatted(silence.toMillis(), commit.isPresent() ? ", and its disk is slow" : ""));
+  }
+
+  private void logStalledDisk() {
+    if (instances.slowCommits().filter(HealthCheck::isStalled).isPresent()) {
+      Logs.get(ProcessPlatform.class).error(HealthCheck.STALLED_DISK);
+    }
   }
 
   @Override
