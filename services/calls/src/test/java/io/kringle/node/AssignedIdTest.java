@@ -29,9 +29,7 @@ final class AssignedIdTest {
 
   @AfterEach
   void closeAll() {
-    // A whole ring that stops this quickly may report arcs at risk, which close only logs.
-    nodes.forEach(Kringle::stop);
-    nodes.forEach(Kringle::close);
+    nodes.stream().map(Kringle::stop).toList().forEach(Await::join);
   }
 
   private static KringleBuilder builder() {

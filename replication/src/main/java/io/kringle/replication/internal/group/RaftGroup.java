@@ -392,14 +392,14 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   /**
-   * Whether the replica has records, or an unapplied entry that may write one. Elections and
-   * changes of the configuration do not count, so the result for an unused arc is stable.
+   * Whether the replica has records, or an unapplied entry that may write one. The entries that a
+   * leader appends by itself do not count, so the result for an unused arc is stable.
    */
   public boolean holdsData() {
     return !replica.node.storage.scan(replica.range(), Optional.empty(), 1).isEmpty()
         || replica
             .unapplied()
-            .anyMatch(entry -> !(entry instanceof Entry.Noop || entry.isChange()));
+            .anyMatch(entry -> entry.changesRecords() || entry instanceof Entry.MarkRestore);
   }
 
   @Override
