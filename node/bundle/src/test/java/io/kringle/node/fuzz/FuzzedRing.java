@@ -208,6 +208,7 @@ final class FuzzedRing {
     learn(new BlobMessage.RefreshName(blob.id(), "blob"), catalog);
     learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);
     learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
+    learn(new BlobMessage.Establish(blob.id()), Optional.empty());
     learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());
   }
 

@@ -421,6 +421,14 @@ class LyingClientTest {
   }
 
   @Test
+  void aClientCannotEstablishTheCopiesOfABlobThatIsNotVisible() {
+    Liar liar = ring.liar(grant(ADMIN, OWN));
+
+    assertFails(
+        Failure.Kind.NOT_FOUND, liar.ask(new BlobMessage.Establish(new BlobId("0".repeat(64)))));
+  }
+
+  @Test
   void theIdOfABlobGrantsNothing() {
     BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
     Id catalog = Shards.collection(Shards.of(id));

@@ -27,7 +27,8 @@ public sealed interface BlobMessage extends Message {
   int MAX_REPORTED = CatalogItem.MAX_BLOBS + MAX_ASSIGNMENTS;
 
   /**
-   * Describes a put, which is a {@link BeginPut}, some {@link AwaitCopies}, and a {@link Publish}.
+   * Describes a put, which is a {@link BeginPut}, some {@link AwaitCopies}, a {@link Publish}, and
+   * an {@link Establish} for each holder.
    *
    * @param acceptsMajority whether a majority of the copies suffices while members are absent
    * @param name the name that a {@link NameBlob} will then give to the blob
@@ -340,8 +341,6 @@ public sealed interface BlobMessage extends Message {
       DELETED,
       /** The first put of the blob is running. */
       PUT_RUNNING,
-      /** The first put of the blob is known to have failed, or does without this stopping node. */
-      PUT_FAILED,
       /** The catalog knows nothing about the blob, and may have lost its entry. */
       UNLISTED
     }
@@ -395,6 +394,12 @@ public sealed interface BlobMessage extends Message {
 
   /** Makes a node download a blob. It is repeated while the response is {@link Pending}. */
   record Download(long requestId, BlobId id) implements BlobMessage {}
+
+  /**
+   * Tells a holder that a blob is visible, so that its copy is no longer provisional. The {@link
+   * Outcome} says whether the node has recorded that for a complete copy.
+   */
+  record Establish(BlobId id) implements BlobMessage {}
 
   /** Asks a node for its copy of a blob. */
   record Inspect(BlobId id) implements BlobMessage {}

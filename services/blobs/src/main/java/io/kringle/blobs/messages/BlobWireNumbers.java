@@ -2,7 +2,7 @@ package io.kringle.blobs.messages;
 
 import io.kringle.ring.Schema;
 
-/** Assigns the type numbers of the messages and stored items of blobs: 800 to 839. */
+/** Assigns the type numbers of the messages and stored items of blobs: 800 to 859. */
 public final class BlobWireNumbers {
   private BlobWireNumbers() {}
 
@@ -47,6 +47,7 @@ public final class BlobWireNumbers {
         .addCarried(836, BlobMessage.RefreshName.class)
         .addCarried(837, BlobMessage.NameState.class)
         .add(838, BlobMessage.Stamp.class)
-        .add(839, CatalogItem.Charge.class);
+        .add(839, CatalogItem.Charge.class)
+        .addCarried(840, BlobMessage.Establish.class);
   }
 }

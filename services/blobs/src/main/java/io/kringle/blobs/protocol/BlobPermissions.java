@@ -73,6 +73,7 @@ public final class BlobPermissions {
         .allowFromClients(BlobMessage.Announce.class, announce -> someName(READ, WRITE))
         .allowFromClients(BlobMessage.ListPeers.class, list -> someName(READ))
         .allowFromClients(BlobMessage.Inspect.class, inspect -> someName(READ))
+        .allowFromClients(BlobMessage.Establish.class, establish -> someName(WRITE))
         .allowFromClients(BlobMessage.Download.class, download -> someName(WRITE));
   }
 

@@ -5,7 +5,6 @@ import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.ring.Event;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +13,8 @@ import java.util.TreeMap;
 /**
  * Decides which of this node's copies in one shard are deleted. A copy of a blob about which the
  * catalog knows nothing is <i>unlisted</i>, and is kept: the catalog may have lost its entry, or
- * await a restore.
+ * await a restore. Only a provisional copy is deleted then, because no put succeeds before a
+ * majority of its holders have removed that mark.
  */
 final class BlobRetention {
   /** Counted in the uptime of this node, so that neither a restart nor its clock can shorten it. */
@@ -25,83 +25,54 @@ final class BlobRetention {
   /** When each unlisted copy was found. */
   private final Map<BlobId, Long> unlistedSince = new TreeMap<>();
 
-  /**
-   * The copies that are not just the by-product of a running put: those that this node had when it
-   * started, and those of visible blobs.
-   */
-  private final Set<BlobId> established = new HashSet<>();
-
-  private boolean hasListed;
-
-  /** What to do with a copy. */
-  enum Action {
-    NONE,
-    /** Marks it as durable, so that it is not evicted. */
-    PROTECT,
-    RELEASE,
-    DELETE
-  }
-
   BlobRetention(World world) {
     this.world = world;
   }
 
   /** Takes note of all copies that the node has now. */
   void listed(Set<BlobId> ids) {
-    if (!hasListed) {
-      established.addAll(ids);
-      hasListed = true;
-    }
-    established.retainAll(ids);
     unlistedSince.keySet().retainAll(ids);
   }
 
   /** Returns the consequence of what the catalog has said about a reported copy. */
-  Action decide(LocalCopy copy, Optional<Notice.Kind> notice) {
+  Optional<CopyChange> decide(LocalCopy copy, Optional<Notice.Kind> notice) {
     BlobId id = copy.manifest().id();
     if (notice.isEmpty()) {
-      return listed(id, Action.NONE);
+      unlistedSince.remove(id);
+      return copy.isProvisional() ? Optional.of(CopyChange.ESTABLISH) : Optional.empty();
     }
-    boolean isKept = copy.isDurable() || copy.isPinned();
-    boolean isEstablished = established.contains(id);
     return switch (notice.get()) {
-      case RELEASED -> listed(id, Action.RELEASE);
-      case DELETED -> delete(id);
-      case PUT_RUNNING -> Action.NONE;
-      case PUT_FAILED -> isKept && isEstablished ? keep(copy) : delete(id);
+      case RELEASED -> settle(id, CopyChange.RELEASE);
+      case DELETED -> settle(id, CopyChange.DELETE);
+      case PUT_RUNNING -> Optional.empty();
       case UNLISTED -> {
-        if (copy.isDurable() && !copy.isPinned() && !isEstablished && !copy.isComplete()) {
-          // No put has counted on it, even if a new leader cannot tell that the put has failed.
-          yield delete(id);
+        if (copy.isProvisional() && !copy.isPinned()) {
+          yield settle(id, CopyChange.ABANDON);
         }
-        yield isKept || (isEstablished && copy.isComplete()) ? keep(copy) : Action.NONE;
+        yield copy.isDurable() || copy.isPinned() || copy.isComplete()
+            ? keep(copy)
+            : Optional.empty();
       }
     };
   }
 
-  private Action listed(BlobId id, Action action) {
-    established.add(id);
+  private Optional<CopyChange> settle(BlobId id, CopyChange change) {
     unlistedSince.remove(id);
-    return action;
+    return Optional.of(change);
   }
 
-  private Action delete(BlobId id) {
-    established.remove(id);
-    unlistedSince.remove(id);
-    return Action.DELETE;
-  }
-
-  private Action keep(LocalCopy copy) {
+  private Optional<CopyChange> keep(LocalCopy copy) {
     BlobId id = copy.manifest().id();
-    established.add(id);
     Long since = unlistedSince.putIfAbsent(id, world.now());
     if (since == null) {
       world.report(Event.of("blob-unlisted").with("blob", id).with("pinned", copy.isPinned()));
     } else if (!copy.isPinned() && world.now() - since > GRACE.toNanos()) {
       world.report(Event.of("blob-expired").with("blob", id));
-      return delete(id);
+      return settle(id, CopyChange.DELETE);
     }
-    return copy.isComplete() && !copy.isDurable() ? Action.PROTECT : Action.NONE;
+    return copy.isComplete() && !copy.isDurable()
+        ? Optional.of(CopyChange.PROTECT)
+        : Optional.empty();
   }
 
   boolean isUnlisted(BlobId id) {

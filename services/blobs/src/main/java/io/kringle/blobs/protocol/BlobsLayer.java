@@ -26,6 +26,7 @@ public final class BlobsLayer implements Layer, RingListener {
   private final CatalogServer server;
   private final TrackerService tracker;
   private final RemoteCopies remote;
+  private final PutClient puts;
 
   /** Empty until {@link #attach}, and always on a simulated node. */
   private Optional<CopyReporter> reporter = Optional.empty();
@@ -37,6 +38,7 @@ public final class BlobsLayer implements Layer, RingListener {
     catalog = server.client();
     tracker = new TrackerService(node, catalog);
     remote = new RemoteCopies(node, catalog, tracker);
+    puts = new PutClient(node, catalog, remote);
     tracker.listen();
   }
 
@@ -56,6 +58,10 @@ public final class BlobsLayer implements Layer, RingListener {
 
   public CatalogClient catalog() {
     return catalog;
+  }
+
+  public PutClient puts() {
+    return puts;
   }
 
   public TrackerService tracker() {

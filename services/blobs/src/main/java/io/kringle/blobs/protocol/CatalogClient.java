@@ -1,11 +1,8 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
-import io.kringle.Names;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.BlobMessage.BeginPut;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.HeartbeatAck;
@@ -15,7 +12,6 @@ import io.kringle.blobs.messages.BlobMessage.MoveName;
 import io.kringle.blobs.messages.BlobMessage.NameBlob;
 import io.kringle.blobs.messages.BlobMessage.NameState;
 import io.kringle.blobs.messages.BlobMessage.Outcome;
-import io.kringle.blobs.messages.BlobMessage.Put;
 import io.kringle.blobs.messages.BlobMessage.ReadName;
 import io.kringle.blobs.messages.BlobMessage.RefreshName;
 import io.kringle.blobs.messages.BlobMessage.Report;
@@ -34,9 +30,9 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -69,84 +65,7 @@ public final class CatalogClient {
     this.self = self;
   }
 
-  /** Stores a blob of which this node has all pieces, and waits for its durable copies. */
-  public void put(
-      Manifest manifest,
-      Instant created,
-      int copies,
-      boolean acceptsMajority,
-      Optional<String> name,
-      Optional<BlobId> expected,
-      Consumer<Result<BlobInfo>> done) {
-    Put put = new Put(self.get(), manifest.id(), copies, acceptsMajority, name);
-    store(new BeginPut(put, Bytes.of(manifest.encode()), created.toEpochMilli()), expected, done);
-  }
-
-  /** The name is checked early too, so that a refused put hardly ever leaves a visible blob. */
-  private void store(BeginPut begin, Optional<BlobId> expected, Consumer<Result<BlobInfo>> done) {
-    Put put = begin.put();
-    checkName(put, expected)
-        .then(checked -> request(put.id(), begin))
-        .then(pending -> awaitCopies(put, expected))
-        .then(found -> name(put, expected, found))
-        .map(Found::toInfo)
-        .start(
-            result -> {
-              if (hasFailed(result, Failure.Kind.NOT_FOUND)) {
-                // The blob was deleted meanwhile, or a new leader needs to see the manifest.
-                store(begin, expected, done);
-                return;
-              }
-              if (!result.isOk()) {
-                // If this request fails too, the entry expires.
-                request(put.id(), new BlobMessage.AwaitCopies(put, true)).start(freed -> {});
-              }
-              done.accept(result);
-            });
-  }
-
-  private Async<Boolean> checkName(Put put, Optional<BlobId> expected) {
-    if (expected.isEmpty() || put.name().isEmpty()) {
-      return Async.of(true);
-    }
-    return find(put.name().get())
-        .then(
-            found ->
-                found.map(each -> each.entry().id()).equals(expected)
-                    ? Async.of(true)
-                    : conflict(put.name().get()));
-  }
-
-  private static <T> Async<T> conflict(String name) {
-    String reason = "the name " + Names.abbreviate(name) + " does not hold the expected id";
-    return done -> done.accept(Result.failed(Failure.Kind.REFUSED, reason));
-  }
-
-  private Async<Found> awaitCopies(Put put, Optional<BlobId> expected) {
-    return request(put.id(), new BlobMessage.AwaitCopies(put, false))
-        .then(stored -> stored.isApplied() ? publish(put, expected) : awaitCopies(put, expected));
-  }
-
-  private Async<Found> publish(Put put, Optional<BlobId> expected) {
-    return checkName(put, expected)
-        .then(checked -> request(put.id(), new BlobMessage.Publish(put)))
-        .then(
-            response ->
-                response instanceof Found found ? Async.of(found) : awaitCopies(put, expected));
-  }
-
-  private Async<Found> name(Put put, Optional<BlobId> expected, Found found) {
-    if (put.name().isEmpty()) {
-      return Async.of(found);
-    }
-    String name = put.name().get();
-    MoveName move = new MoveName(name, expected.isPresent(), expected, Optional.of(put.id()));
-    // A new leader denies the name until a restricted client has shown the manifest again.
-    return replacing(Failure.Kind.PERMISSION_DENIED, Failure.Kind.NOT_FOUND, move(move))
-        .then(isMoved -> isMoved ? Async.of(found.withName(name)) : conflict(name));
-  }
-
-  private Async<Optional<Found>> find(String blob) {
+  Async<Optional<Found>> find(String blob) {
     return done ->
         lookup(blob)
             .start(
@@ -173,8 +92,20 @@ public final class CatalogClient {
 
   /** Fetches a manifest, also that of a running put, and verifies it against the id. */
   public Async<Manifest> manifest(BlobId id) {
+    return manifest(id, (manifest, isVisible) -> Async.of(manifest));
+  }
+
+  /** Like {@link #manifest(BlobId)}, and tells the next step whether the blob is visible. */
+  <T> Async<T> manifest(BlobId id, BiFunction<Manifest, Boolean, Async<T>> next) {
     return lookup(new BlobMessage.Lookup(self.get(), id.hex(), true, true))
-        .then(found -> done -> done.accept(verify(id, found)));
+        .then(
+            found ->
+                done ->
+                    verify(id, found)
+                        .proceed(
+                            done,
+                            manifest ->
+                                next.apply(manifest, found.entry().isPublished()).start(done)));
   }
 
   private static Result<Manifest> verify(BlobId id, Found found) {
@@ -203,7 +134,7 @@ public final class CatalogClient {
   }
 
   /** Also refreshes the name's earlier blob, so that the caller sees the move there at once. */
-  private Async<Boolean> move(MoveName move) {
+  Async<Boolean> move(MoveName move) {
     return send(move)
         .then(
             state ->
@@ -294,7 +225,7 @@ public final class CatalogClient {
                     : done -> done.accept(result));
   }
 
-  private <R extends Message> Async<R> request(BlobId id, LeaderRequest<R> request) {
+  <R extends Message> Async<R> request(BlobId id, LeaderRequest<R> request) {
     return request(Shards.of(id), request, TIMEOUT);
   }
 
@@ -322,7 +253,7 @@ public final class CatalogClient {
             request(shard, query, timeout)));
   }
 
-  private static <T> Async<T> replacing(Failure.Kind kind, Failure.Kind by, Async<T> operation) {
+  static <T> Async<T> replacing(Failure.Kind kind, Failure.Kind by, Async<T> operation) {
     return done ->
         operation.start(
             result ->

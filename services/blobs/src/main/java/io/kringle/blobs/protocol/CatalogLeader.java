@@ -180,7 +180,6 @@ final class CatalogLeader implements ServiceState {
       table.unsettled().add(put.id());
       return Optional.empty();
     }
-    reports.firstPutSeen(put.id());
     return table.add(manifest, request.createdMillis(), PENDING);
   }
 
@@ -204,9 +203,6 @@ final class CatalogLeader implements ServiceState {
       open.complete(notFound(put.id().hex()));
       return;
     }
-    if (table.get(put.id()).filter(Entry::isPublished).isEmpty()) {
-      reports.firstPutSeen(put.id());
-    }
     supervisor.placement(put.id()).putPolled(put);
     open.hold(put.id(), () -> reviewPut(put, open));
     open.expireAfter(
@@ -221,11 +217,12 @@ final class CatalogLeader implements ServiceState {
   /** Frees the copies of a failed first put. Another put of the same content begins again. */
   private void withdraw(Put put) {
     Entry entry = table.entries().get(put.id());
-    if (entry != null && !entry.isPublished() && hasBegun(put)) {
-      reports.firstPutSeen(put.id());
-      if (!context.isAwaited(put.id()) && table.remove(put.id()).isEmpty()) {
-        supervisor.removed(entry);
-      }
+    if (entry != null
+        && !entry.isPublished()
+        && hasBegun(put)
+        && !context.isAwaited(put.id())
+        && table.remove(put.id()).isEmpty()) {
+      supervisor.removed(entry);
     }
   }
 
@@ -279,9 +276,8 @@ final class CatalogLeader implements ServiceState {
     if (!context.isAwaited(entry.id())) {
       supervisor.placement(entry.id()).putEnded();
     }
-    if (failure.isEmpty()) {
-      reports.published(entry.id());
-    } else if (!entry.isPublished()
+    if (failure.isPresent()
+        && !entry.isPublished()
         && isFinal(failure.get())
         && table.remove(entry.id()).isEmpty()) {
       supervisor.removed(entry);

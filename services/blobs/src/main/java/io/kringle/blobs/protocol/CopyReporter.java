@@ -21,7 +21,6 @@ import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -126,10 +125,6 @@ final class CopyReporter implements Heartbeats.Listener {
     ShardReporter reporter = shards.get(shard);
     if (reporter == null) {
       reporter = new ShardReporter(this, shard);
-      if (hasListed) {
-        // This node had no copies in the shard when it started.
-        reporter.retention.listed(Collections.emptySet());
-      }
       shards.put(shard, reporter);
       renewedAt.put(shard, world.now());
     }

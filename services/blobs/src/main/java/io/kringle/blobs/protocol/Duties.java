@@ -142,8 +142,8 @@ final class Duties {
     duty.isFetching = true;
     Async<Boolean> download =
         whole.isPresent()
-            ? done -> fetch(whole.get().manifest()).start(done)
-            : catalog.manifest(duty.assignment.id()).then(this::fetch);
+            ? done -> fetch(whole.get().manifest(), !whole.get().isProvisional()).start(done)
+            : catalog.manifest(duty.assignment.id(), this::fetch);
     Async<Boolean> work = duty.charge.admit(whole.isPresent(), download);
     if (duty.assignment.isUrgent()) {
       run(duty, work, () -> {});
@@ -168,10 +168,11 @@ final class Duties {
   }
 
   /** Does not create a copy again that was released or deleted while the duty waited. */
-  private Async<Boolean> fetch(Manifest manifest) {
-    return contains(manifest.id())
-        ? store.fetch(manifest, true)
-        : done -> world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
+  private Async<Boolean> fetch(Manifest manifest, boolean isVisible) {
+    if (!contains(manifest.id())) {
+      return done -> world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
+    }
+    return isVisible ? store.fetch(manifest, true) : store.fetchProvisional(manifest);
   }
 
   /** A node whose disk takes nothing counts like one that is down, so puts go on without it. */

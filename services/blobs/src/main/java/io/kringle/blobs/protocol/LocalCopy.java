@@ -8,8 +8,11 @@ import java.util.BitSet;
  *
  * @param pieces the indexes of the verified pieces; not modified afterwards
  * @param isDurable whether the copy is marked as one that the ring maintains
+ * @param isProvisional whether the copy was created for a put, and this node has not learned since
+ *     that the blob is visible
  */
-public record LocalCopy(Manifest manifest, BitSet pieces, boolean isDurable, boolean isPinned) {
+public record LocalCopy(
+    Manifest manifest, BitSet pieces, boolean isDurable, boolean isPinned, boolean isProvisional) {
 
   public boolean isComplete() {
     return pieces.cardinality() == manifest.pieces();

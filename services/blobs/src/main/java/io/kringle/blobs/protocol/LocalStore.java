@@ -7,6 +7,7 @@ import io.kringle.common.Async;
 import io.kringle.common.Result;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -37,8 +38,14 @@ public interface LocalStore {
   /** Downloads the missing pieces. A durable copy is also marked and synced. */
   Async<Boolean> fetch(Manifest manifest, boolean isDurable);
 
-  /** Turns the durable copies of some blobs into cache, and deletes the copies of others. */
-  void discard(List<BlobId> released, List<BlobId> deleted, Runnable done);
+  /** Fetches a durable copy for a first put. The copy is provisional unless it exists already. */
+  Async<Boolean> fetchProvisional(Manifest manifest);
+
+  /** Durably removes the provisional mark, and returns whether the node has a complete copy. */
+  Async<Boolean> establish(BlobId id);
+
+  /** Changes copies. A change that fails is left out. */
+  void change(Map<BlobId, CopyChange> changes, Runnable done);
 
   /** Deletes copies because this node has left, and is about to end. */
   void erase(List<BlobId> ids, Runnable done);

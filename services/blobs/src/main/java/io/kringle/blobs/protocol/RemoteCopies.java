@@ -5,6 +5,7 @@ import io.kringle.BlobStatus;
 import io.kringle.RingMember;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
@@ -19,7 +20,9 @@ import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes other nodes download a blob, asks them which pieces they have, and serves both requests.
+ * Makes other nodes download a blob or establish their copies, asks them which pieces they have,
+ * and serves these requests.
  */
 public final class RemoteCopies {
   /** The maximum delay of a node's response while it is downloading. */
@@ -36,6 +40,7 @@ public final class RemoteCopies {
   private static final AskOptions DOWNLOAD_TIMEOUT =
       new AskOptions(Duration.ofSeconds(15), HOLD.multipliedBy(2));
   private static final AskOptions INSPECT_TIMEOUT = AskOptions.within(Duration.ofSeconds(2));
+  private static final AskOptions ESTABLISH_TIMEOUT = AskOptions.within(Duration.ofSeconds(15));
   private static final int MAX_DOWNLOADS = 1_024;
 
   private final LayerContext node;
@@ -87,6 +92,46 @@ public final class RemoteCopies {
                     request.id(),
                     responder,
                     () -> store.find(request.id(), found -> responder.reply(describe(found)))));
+    node.routing()
+        .onDeliver(
+            BlobMessage.Establish.class,
+            (delivery, request, responder) ->
+                checkVisible(delivery.origin(), request.id())
+                    .then(checked -> store.establish(request.id()))
+                    .map(isComplete -> isComplete && delivery.key().equals(node.ring().self().id()))
+                    .map(BlobMessage.Outcome::new)
+                    .start(responder::complete));
+  }
+
+  /** Otherwise a client could keep the copies of failed puts, for which no token is charged. */
+  private Async<Boolean> checkVisible(Peer origin, BlobId id) {
+    return origin.isClient() ? catalog.lookup(id.hex()).map(found -> true) : Async.of(true);
+  }
+
+  /** Tells the holders that a blob is visible, and returns whether most copies are established. */
+  Async<Boolean> establish(BlobMessage.Found found) {
+    List<CatalogItem.Holder> holders = found.entry().holders();
+    int majority = found.copies() / 2 + 1;
+    Message request = new BlobMessage.Establish(found.entry().id());
+    return done -> {
+      List<Boolean> responses = new ArrayList<>();
+      for (CatalogItem.Holder holder : holders) {
+        node.routing()
+            .ask(
+                holder.node(),
+                request,
+                ESTABLISH_TIMEOUT,
+                result -> {
+                  if (Collections.frequency(responses, true) < majority) {
+                    responses.add(result.equals(Result.ok(new BlobMessage.Outcome(true))));
+                    boolean hasMajority = Collections.frequency(responses, true) == majority;
+                    if (hasMajority || responses.size() == holders.size()) {
+                      done.accept(Result.ok(hasMajority));
+                    }
+                  }
+                });
+      }
+    };
   }
 
   private void ifPermitted(Peer origin, Role role, BlobId id, Responder responder, Runnable serve) {

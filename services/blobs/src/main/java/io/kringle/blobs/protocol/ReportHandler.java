@@ -13,13 +13,11 @@ import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
-import io.kringle.common.BoundedMap;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Compares the reports of nodes with one shard of the catalog, during one term of its leader. It
@@ -31,12 +29,6 @@ final class ReportHandler {
   private final NodeStates nodes;
   private final NodeReports reports;
   private final CollectionView items;
-
-  /**
-   * The blobs whose first put was running in this term, and has not succeeded. An invisible entry
-   * alone proves nothing, because a power failure may have undone its publication.
-   */
-  private final Set<BlobId> neverPublished = BoundedMap.newSet(CatalogItem.MAX_BLOBS);
 
   ReportHandler(
       CatalogTable table,
@@ -51,14 +43,6 @@ final class ReportHandler {
     this.nodes = nodes;
   }
 
-  void firstPutSeen(BlobId id) {
-    neverPublished.add(id);
-  }
-
-  void published(BlobId id) {
-    neverPublished.remove(id);
-  }
-
   /** Returns whether some node has a copy of a blob that has neither an entry nor a tombstone. */
   boolean isUnlisted(BlobId id) {
     return table.get(id).isEmpty()
@@ -71,9 +55,7 @@ final class ReportHandler {
   }
 
   private boolean isUnlisted(Peer sender, Copy copy) {
-    Notice.Kind kind = judgeWithoutEntry(sender, copy);
-    return kind == Notice.Kind.UNLISTED
-        || (kind == Notice.Kind.PUT_FAILED && copy.ticket() == Copy.UNKNOWN_TICKET);
+    return judgeWithoutEntry(sender, copy) == Notice.Kind.UNLISTED;
   }
 
   /** Takes in a node's report, and returns how the node's copies differ from the catalog. */
@@ -127,10 +109,7 @@ final class ReportHandler {
     Optional<Holder> holder = table.get(id).flatMap(entry -> holder(entry, sum.node));
     boolean hasItsTicket =
         holder.map(Holder::ticket).orElse(0L).equals(copy.map(Copy::ticket).orElse(0L));
-    if (holder.isPresent()
-        && !hasItsTicket
-        && !isExcused(id, sum.node)
-        && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
+    if (holder.isPresent() && !hasItsTicket && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
       Entry entry = table.get(id).orElseThrow();
       Placement placement = supervisor.placement(id);
       assigned.add(
@@ -216,8 +195,7 @@ final class ReportHandler {
       return Optional.of(judgeWithoutEntry(sender, copy));
     }
     if (!entry.get().isPublished()) {
-      return Optional.of(
-          isExcused(copy.id(), sender) ? Notice.Kind.PUT_FAILED : Notice.Kind.PUT_RUNNING);
+      return Optional.of(Notice.Kind.PUT_RUNNING);
     }
     if (copy.ticket() == 0 || holder(entry.get(), sender).isPresent()) {
       return Optional.empty();
@@ -229,14 +207,6 @@ final class ReportHandler {
         : Optional.empty();
   }
 
-  /**
-   * Returns whether a node keeps no copy for a first put, because it stops. The put cannot count on
-   * that copy, and after the restart the node could not tell it from an unlisted one.
-   */
-  private boolean isExcused(BlobId id, Peer node) {
-    return nodes.intent(node) == Intent.STOP && table.get(id).filter(Entry::isPublished).isEmpty();
-  }
-
   private Notice.Kind judgeWithoutEntry(Peer sender, Copy copy) {
     if (table
         .tombstone(copy.id())
@@ -244,7 +214,7 @@ final class ReportHandler {
         .isPresent()) {
       return Notice.Kind.DELETED;
     }
-    return neverPublished.contains(copy.id()) ? Notice.Kind.PUT_FAILED : Notice.Kind.UNLISTED;
+    return Notice.Kind.UNLISTED;
   }
 
   private Reliance reliance(Intent intent, NodeReport sum) {

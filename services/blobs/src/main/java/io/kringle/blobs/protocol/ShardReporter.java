@@ -14,7 +14,6 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -198,8 +197,7 @@ final class ShardReporter {
   private void follow(Instructions instructions, Map<BlobId, LocalCopy> copies, Runnable done) {
     Map<BlobId, Notice.Kind> notices = new HashMap<>();
     instructions.notices().forEach(notice -> notices.put(notice.id(), notice.kind()));
-    List<BlobId> released = new ArrayList<>();
-    List<BlobId> deleted = new ArrayList<>();
+    Map<BlobId, CopyChange> changes = new LinkedHashMap<>();
     for (BlobId id : accepted.keySet()) {
       Optional<Notice.Kind> notice = Optional.ofNullable(notices.get(id));
       if (notice.filter(kind -> kind != Notice.Kind.PUT_RUNNING).isPresent()) {
@@ -214,21 +212,15 @@ final class ShardReporter {
         // Its download may have begun since, and the next report then shows the copy.
         continue;
       }
-      switch (retention.decide(copy, notice)) {
-        case PROTECT -> owner.store.fetch(copy.manifest(), true).start(marked -> {});
-        case RELEASE -> released.add(id);
-        case DELETE -> deleted.add(id);
-        case NONE -> {
-          if (notice.isEmpty()) {
-            duties.resumePinned(copy);
-          }
-        }
+      retention.decide(copy, notice).ifPresent(change -> changes.put(id, change));
+      if (notice.isEmpty()) {
+        duties.resumePinned(copy);
       }
     }
     instructions.assigned().forEach(duties::add);
     isDue |= !instructions.assigned().isEmpty();
-    owesReport |= !deleted.isEmpty() || !released.isEmpty();
-    owner.store.discard(released, deleted, done);
+    owesReport |= changes.values().stream().anyMatch(change -> change != CopyChange.ESTABLISH);
+    owner.store.change(changes, done);
   }
 
   private void endRound(int reportSize) {

@@ -3,6 +3,7 @@ package io.kringle.blobs.runtime;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.protocol.CopyChange;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.LocalStore;
 import io.kringle.blobs.runtime.disk.Purpose;
@@ -13,6 +14,7 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,15 +57,44 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   }
 
   @Override
-  public void discard(List<BlobId> released, List<BlobId> deleted, Runnable done) {
+  public Async<Boolean> fetchProvisional(Manifest manifest) {
+    return done -> deliver(engine.fetchProvisional(manifest).thenApply(fetched -> true), done);
+  }
+
+  @Override
+  public Async<Boolean> establish(BlobId id) {
+    return done -> deliver(engine.establish(id), done);
+  }
+
+  private CompletionStage<?> change(BlobId id, CopyChange change) {
+    return switch (change) {
+      case ESTABLISH -> engine.establish(id);
+      case PROTECT -> protect(id);
+      case RELEASE -> engine.release(id, Purpose.DURABLE);
+      case ABANDON -> engine.abandon(id);
+      case DELETE -> engine.remove(id);
+    };
+  }
+
+  private CompletionStage<Void> protect(BlobId id) {
+    return engine
+        .find(id)
+        .thenCompose(
+            found ->
+                found
+                    .filter(LocalCopy::isComplete)
+                    .map(copy -> engine.fetch(copy.manifest(), Purpose.DURABLE))
+                    .orElseGet(() -> CompletableFuture.completedFuture(null)));
+  }
+
+  @Override
+  public void change(Map<BlobId, CopyChange> changes, Runnable done) {
     CompletableFuture<?>[] all =
-        Stream.concat(
-                released.stream().map(id -> engine.release(id, Purpose.DURABLE)),
-                deleted.stream().map(engine::remove))
-            .map(CompletionStage::toCompletableFuture)
+        changes.entrySet().stream()
+            .map(each -> change(each.getKey(), each.getValue()).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
     // After a failure, the next report shows the copy again.
-    deliver(CompletableFuture.allOf(all).thenApply(discarded -> true), result -> done.run());
+    deliver(CompletableFuture.allOf(all).thenApply(changed -> true), result -> done.run());
   }
 
   @Override

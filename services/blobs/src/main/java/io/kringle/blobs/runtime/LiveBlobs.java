@@ -37,12 +37,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -60,13 +58,13 @@ import java.util.function.Predicate;
 final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
-  private static final String PUT = "blob_put";
   private static final String GET = "blob_get";
   private static final String MANAGE = "blob_manage";
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeContext context;
   private final TransferWindows transfers;
+  private final LivePuts puts;
   final CallQueue calls;
 
   /** Empty on a simulated node, which has neither files nor sockets. */
@@ -80,6 +78,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
     calls = context.calls();
     transfers =
         new TransferWindows(calls, context.settings().get(BlobsConfig.class).stallTimeout());
+    puts = new LivePuts(context, transfers, this::reportCopies);
   }
 
   /** Sets the engine. Called at most once, before the node's first step. */
@@ -130,52 +129,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   private KringleFuture<BlobInfo> put(
       BlobOptions options, Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
-    return run(
-        PUT,
-        engine -> {
-          Optional<String> name = options.name().map(CatalogItem::checkName);
-          Optional<BlobId> expected = options.expectedId().map(BlobId::new);
-          if (expected.isPresent() && name.isEmpty()) {
-            throw new IllegalArgumentException("an expected id requires a name");
-          }
-          return transfers.run(
-              PUT,
-              () ->
-                  ingest
-                      .apply(engine)
-                      .thenCompose(upload -> store(upload, options.copies(), name, expected)));
-        });
-  }
-
-  private CompletionStage<BlobInfo> store(
-      BlobEngine.Upload upload,
-      OptionalInt named,
-      Optional<String> name,
-      Optional<BlobId> expected) {
-    Instant now = context.loopClock().now();
-    int copies = named.orElse(context.settings().get(BlobsConfig.class).copies());
-    return this.<BlobInfo>ask(
-            Lane.NONE,
-            layer -> {
-              if (!layer.isDialable()) {
-                upload.push();
-              }
-              return done ->
-                  layer
-                      .catalog()
-                      .put(upload.manifest(), now, copies, named.isEmpty(), name, expected, done);
-            })
-        .onLoop()
-        .whenComplete(
-            (info, failure) -> {
-              if (failure == null) {
-                upload.close();
-              } else {
-                upload.discard();
-                // Frees a durable local copy too, unless the catalog still has the blob.
-                reportCopies();
-              }
-            });
+    return run(LivePuts.NAME, engine -> puts.run(options, () -> ingest.apply(engine)));
   }
 
   @Override

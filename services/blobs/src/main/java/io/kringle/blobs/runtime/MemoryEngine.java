@@ -85,6 +85,7 @@ public final class MemoryEngine implements BlobEngine {
     final Manifest manifest;
     final Set<Purpose> marks = new TreeSet<>();
     boolean isComplete;
+    boolean isProvisional;
 
     Stored(Manifest manifest) {
       this.manifest = manifest;
@@ -94,7 +95,11 @@ public final class MemoryEngine implements BlobEngine {
       BitSet pieces = new BitSet();
       pieces.set(0, isComplete ? manifest.pieces() : 0);
       return new LocalCopy(
-          manifest, pieces, marks.contains(Purpose.DURABLE), marks.contains(Purpose.PINNED));
+          manifest,
+          pieces,
+          marks.contains(Purpose.DURABLE),
+          marks.contains(Purpose.PINNED),
+          isProvisional);
     }
   }
 
@@ -138,6 +143,7 @@ public final class MemoryEngine implements BlobEngine {
     boolean isNew = !disk.files.containsKey(manifest.id());
     Stored copy = disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest));
     copy.isComplete = true;
+    copy.isProvisional |= isNew;
     uploads.add(manifest.id());
     return CompletableFuture.completedFuture(
         new Upload() {
@@ -214,15 +220,40 @@ public final class MemoryEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> fetch(Manifest manifest, Purpose purpose) {
-    if (disk.isFull && !disk.files.containsKey(manifest.id())) {
+    return fetch(manifest, purpose, false);
+  }
+
+  private CompletionStage<Void> fetch(Manifest manifest, Purpose purpose, boolean isProvisional) {
+    boolean isNew = !disk.files.containsKey(manifest.id());
+    if (disk.isFull && isNew) {
       return CompletableFuture.failedFuture(
           new KringleException(KringleException.Kind.NO_SPACE, "the disk is full"));
     }
     Stored file = disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest));
     file.marks.add(purpose);
+    file.isProvisional |= isNew && isProvisional;
     CompletableFuture<Void> done = new CompletableFuture<>();
     download(file, STALL_TIMEOUT.dividedBy(transferTime), done);
     return done;
+  }
+
+  @Override
+  public CompletionStage<Void> fetchProvisional(Manifest manifest) {
+    return fetch(manifest, Purpose.DURABLE, true);
+  }
+
+  @Override
+  public CompletionStage<Boolean> establish(BlobId id) {
+    Optional.ofNullable(disk.files.get(id)).ifPresent(file -> file.isProvisional = false);
+    return CompletableFuture.completedFuture(disk.has(id));
+  }
+
+  @Override
+  public CompletionStage<Void> abandon(BlobId id) {
+    Stored file = disk.files.get(id);
+    return file != null && file.isProvisional && !file.marks.contains(Purpose.PINNED)
+        ? remove(id)
+        : CompletableFuture.completedFuture(null);
   }
 
   private void download(Stored file, long attempts, CompletableFuture<Void> done) {

@@ -16,6 +16,6 @@ class BlobWireNumbersTest {
         .<Class<?>>map(type -> type)
         .contains(BlobMessage.class.getPermittedSubclasses())
         .contains(CatalogItem.class.getPermittedSubclasses());
-    assertThat(schema.types().keySet()).allMatch(number -> number >= 800 && number < 840);
+    assertThat(schema.types().keySet()).allMatch(number -> number >= 800 && number < 860);
   }
 }

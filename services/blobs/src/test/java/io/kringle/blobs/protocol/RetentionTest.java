@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.protocol.BlobRetention.Action;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -25,30 +24,33 @@ class RetentionTest {
                   new Class<?>[] {World.class},
                   (self, method, arguments) -> now.toNanos()));
 
-  private Action after(Duration delay, boolean isPinned, Optional<Notice.Kind> notice) {
+  private Optional<CopyChange> after(
+      Duration delay, boolean isPinned, Optional<Notice.Kind> notice) {
     now = now.plus(delay);
     return retention.decide(
-        new LocalCopy(MANIFEST, BitSet.valueOf(new long[] {1}), true, isPinned), notice);
+        new LocalCopy(MANIFEST, BitSet.valueOf(new long[] {1}), true, isPinned, false), notice);
   }
 
   @Test
-  void anUnfinishedCopyForAPutIsDeletedWithItsEntryButOneOfAVisibleBlobIsKept() {
-    LocalCopy unfinished = new LocalCopy(MANIFEST, new BitSet(), true, false);
-    retention.decide(unfinished, Optional.of(Notice.Kind.PUT_RUNNING));
-    assertThat(retention.decide(unfinished, UNLISTED)).isEqualTo(Action.DELETE);
+  void aProvisionalCopyFollowsItsPutUnlessItIsPinned() {
+    BitSet all = BitSet.valueOf(new long[] {1});
+    LocalCopy copy = new LocalCopy(MANIFEST, all, true, false, true);
 
-    retention.decide(unfinished, Optional.empty());
-    assertThat(retention.decide(unfinished, UNLISTED)).isEqualTo(Action.NONE);
+    assertThat(retention.decide(copy, Optional.of(Notice.Kind.PUT_RUNNING))).isEmpty();
+    assertThat(retention.decide(copy, Optional.empty())).contains(CopyChange.ESTABLISH);
+    assertThat(retention.decide(copy, UNLISTED)).contains(CopyChange.ABANDON);
+    assertThat(retention.decide(new LocalCopy(MANIFEST, all, true, true, true), UNLISTED))
+        .isEmpty();
   }
 
   @Test
   void anUnlistedCopyExpiresAfterAWholeGracePeriodUnlessItIsPinned() {
-    assertThat(after(Duration.ZERO, false, UNLISTED)).isEqualTo(Action.NONE);
-    assertThat(after(Duration.ofDays(6), false, Optional.empty())).isEqualTo(Action.NONE);
-    assertThat(after(Duration.ofDays(2), false, UNLISTED)).isEqualTo(Action.NONE);
-    assertThat(after(Duration.ofDays(6), false, UNLISTED)).isEqualTo(Action.NONE);
+    assertThat(after(Duration.ZERO, false, UNLISTED)).isEmpty();
+    assertThat(after(Duration.ofDays(6), false, Optional.empty())).isEmpty();
+    assertThat(after(Duration.ofDays(2), false, UNLISTED)).isEmpty();
+    assertThat(after(Duration.ofDays(6), false, UNLISTED)).isEmpty();
 
-    assertThat(after(Duration.ofDays(2), true, UNLISTED)).isEqualTo(Action.NONE);
-    assertThat(after(Duration.ZERO, false, UNLISTED)).isEqualTo(Action.DELETE);
+    assertThat(after(Duration.ofDays(2), true, UNLISTED)).isEmpty();
+    assertThat(after(Duration.ZERO, false, UNLISTED)).contains(CopyChange.DELETE);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.blobs.runtime.disk;
 import static io.kringle.blobs.runtime.disk.StateFile.DURABLE;
 import static io.kringle.blobs.runtime.disk.StateFile.PIECES;
 import static io.kringle.blobs.runtime.disk.StateFile.PINNED;
+import static io.kringle.blobs.runtime.disk.StateFile.PROVISIONAL;
 import static io.kringle.blobs.runtime.disk.StateFile.SYNCED;
 
 import io.kringle.KringleException;
@@ -87,7 +88,8 @@ public final class BlobFile {
   }
 
   /** Creates the files of a blob without pieces. */
-  void create() {
+  void create(boolean isProvisional) {
+    setFlag(PROVISIONAL, isProvisional);
     FileIo.write(data, 0, ByteBuffer.allocate(0));
     state.save(marks());
     FileIo.repair(manifestFile, manifest.encode());
@@ -176,6 +178,23 @@ public final class BlobFile {
       context.directory().sync(state.path());
     }
     context.changed().accept(this);
+  }
+
+  /** Returns whether the copy was created for a put, and has not been established since. */
+  public synchronized boolean isProvisional() {
+    return flags.get(PROVISIONAL);
+  }
+
+  /** Removes the provisional mark, also across a power failure. Blocks. */
+  public void establish() {
+    synchronized (writeLock) {
+      if (isProvisional()) {
+        checkExists();
+        state.set(PROVISIONAL, false);
+        context.directory().sync(state.path());
+        setFlag(PROVISIONAL, false);
+      }
+    }
   }
 
   /** Syncs a complete copy, and returns {@link #isSynced}: false if a piece is missing. Blocks. */

@@ -10,7 +10,6 @@ import io.kringle.common.io.Logs;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,6 @@ public final class BlobStore implements AutoCloseable {
           1, BlobStore::newThread, new ThreadPoolExecutor.DiscardPolicy());
   private final WriteProbe probe;
   private final Set<Path> strays = ConcurrentHashMap.newKeySet();
-  private boolean scrubbing;
 
   /** Learns of changes that no caller asked for. Called on any thread; must not block. */
   public interface Listener {
@@ -148,11 +146,7 @@ public final class BlobStore implements AutoCloseable {
     files.put(file.manifest().id(), file);
     cached.add(file);
     noteChange(file);
-    if (!scrubbing) {
-      scrubbing = true;
-      scrubAfter(Scrubber.PAUSE_BETWEEN_PASSES);
-      checkAttributesPeriodically();
-    }
+    scrubber.start(background);
   }
 
   /**
@@ -188,7 +182,7 @@ public final class BlobStore implements AutoCloseable {
   private BlobFile.Hold adopt(Ingest ingest, Consumer<Manifest> hashed) {
     Manifest manifest = ingest.hash();
     hashed.accept(manifest);
-    BlobFile.Hold hold = findOrCreate(manifest, file -> {});
+    BlobFile.Hold hold = findOrCreate(manifest, true, file -> {});
     try {
       hold.file().replaceData(ingest.file());
       if (!hold.file().sync()) {
@@ -213,7 +207,12 @@ public final class BlobStore implements AutoCloseable {
 
   /** Like {@link #create(Manifest)}, for a download of at most {@code maxBytes}. */
   public BlobFile.Hold create(Manifest manifest, long maxBytes) {
-    BlobFile.Hold hold = findOrCreate(manifest, file -> file.reserveMissing(maxBytes));
+    return create(manifest, maxBytes, false);
+  }
+
+  private BlobFile.Hold create(Manifest manifest, long maxBytes, boolean isProvisional) {
+    BlobFile.Hold hold =
+        findOrCreate(manifest, isProvisional, file -> file.reserveMissing(maxBytes));
     try {
       manifest.content().ifPresent(content -> write(hold.file(), content));
       return hold;
@@ -223,6 +222,11 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
+  /** Like {@link #create(Manifest)}, but a new copy is provisional, as after an ingest. */
+  public BlobFile.Hold createProvisional(Manifest manifest) {
+    return create(manifest, manifest.length(), true);
+  }
+
   private static void write(BlobFile file, ByteBuffer onlyPiece) {
     try (PieceWriter writer = file.write(0)) {
       writer.write(onlyPiece);
@@ -230,7 +234,8 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
-  private synchronized BlobFile.Hold findOrCreate(Manifest manifest, Consumer<BlobFile> prepare) {
+  private synchronized BlobFile.Hold findOrCreate(
+      Manifest manifest, boolean isProvisional, Consumer<BlobFile> prepare) {
     String id = manifest.id().hex();
     if (!files.containsKey(manifest.id())
         && context.directory().path().resolve(id + BlobDirectory.DATA).toFile().length() > 0) {
@@ -245,7 +250,7 @@ public final class BlobStore implements AutoCloseable {
     try {
       prepare.accept(file);
       if (existing == null) {
-        file.create();
+        file.create(isProvisional);
         add(file);
       }
     } catch (KringleException e) {
@@ -439,41 +444,6 @@ public final class BlobStore implements AutoCloseable {
     if (!file.isCache()) {
       listener.damaged();
     }
-  }
-
-  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
-  private void scrubAfter(Duration delay) {
-    background.schedule(this::scrub, delay.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
-  private void checkAttributesPeriodically() {
-    long nanos = Scrubber.ATTRIBUTE_CHECK_INTERVAL.toNanos();
-    background.scheduleWithFixedDelay(this::checkAttributes, nanos, nanos, TimeUnit.NANOSECONDS);
-  }
-
-  private void checkAttributes() {
-    try {
-      scrubber.checkAttributes();
-    } catch (KringleException e) {
-      logUnlessClosed(e);
-    }
-  }
-
-  private static void logUnlessClosed(KringleException failure) {
-    if (failure.kind() != Kind.CLOSED) {
-      LOG.warn("cannot verify a blob: {}", failure.getMessage());
-    }
-  }
-
-  private void scrub() {
-    Duration delay = Scrubber.PAUSE_BETWEEN_PASSES;
-    try {
-      delay = scrubber.step();
-    } catch (KringleException e) {
-      logUnlessClosed(e);
-    }
-    scrubAfter(delay);
   }
 
   /** Fails all readers and writers with {@code CLOSED}. Blocks until no blob is being written. */

@@ -1,10 +1,15 @@
 package io.kringle.blobs.runtime.disk;
 
+import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.common.io.Logs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Verifies durable and pinned blobs piece by piece, to find damage that no reader has met. */
 final class Scrubber {
@@ -18,13 +23,56 @@ final class Scrubber {
   /** Bounds the cost of a check, so that many copies take turns instead. */
   private static final int MAX_FILES_PER_CHECK = 1_000;
 
+  private static final Logger LOG = Logs.get(Scrubber.class);
+
   private final NavigableMap<BlobId, BlobFile> files;
   private @Nullable BlobFile current;
   private int piece;
+  private boolean isStarted;
   private @Nullable BlobId nextToCheck;
 
   Scrubber(NavigableMap<BlobId, BlobFile> files) {
     this.files = files;
+  }
+
+  /** Schedules the steps and the checks on one thread. Further calls have no effect. */
+  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
+  synchronized void start(ScheduledExecutorService background) {
+    if (!isStarted) {
+      isStarted = true;
+      stepAfter(PAUSE_BETWEEN_PASSES, background);
+      long nanos = ATTRIBUTE_CHECK_INTERVAL.toNanos();
+      background.scheduleWithFixedDelay(this::tryCheck, nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void tryCheck() {
+    try {
+      checkAttributes();
+    } catch (KringleException e) {
+      logUnlessClosed(e);
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
+  private void stepAfter(Duration delay, ScheduledExecutorService background) {
+    background.schedule(
+        () -> stepAfter(tryStep(), background), delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private Duration tryStep() {
+    try {
+      return step();
+    } catch (KringleException e) {
+      logUnlessClosed(e);
+      return PAUSE_BETWEEN_PASSES;
+    }
+  }
+
+  private static void logUnlessClosed(KringleException failure) {
+    if (failure.kind() != KringleException.Kind.CLOSED) {
+      LOG.warn("cannot verify a blob: {}", failure.getMessage());
+    }
   }
 
   /** Finds removed and rewritten files, which a pass over all pieces might reach only in hours. */

@@ -7,15 +7,17 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /**
- * Stores the marks of a copy: one byte each for the format version, "durable", "pinned" and
- * "synced", then one byte per piece. The two values of a mark differ in four bits and neither is
- * zero, so a flipped bit or a lost block never reads as the other value. All methods block.
+ * Stores the marks of a copy: one byte each for the format version, "durable", "pinned", "synced"
+ * and "provisional", then one byte per piece. The two values of a mark differ in four bits and
+ * neither is zero, so a flipped bit or a lost block never reads as the other value. All methods
+ * block.
  */
 record StateFile(Path path, Manifest manifest) {
   static final int DURABLE = 1;
   static final int PINNED = 2;
   static final int SYNCED = 3;
-  static final int PIECES = 4;
+  static final int PROVISIONAL = 4;
+  static final int PIECES = 5;
 
   private static final byte VERSION = 1;
   private static final byte YES = 'y';
@@ -36,7 +38,7 @@ record StateFile(Path path, Manifest manifest) {
       boolean isKnown = isWhole && (stored[index] == YES || stored[index] == NO);
       isDamaged |= !isKnown;
       if (piece < 0) {
-        marks.set(index, isKnown ? stored[index] == YES : index != SYNCED);
+        marks.set(index, isKnown ? stored[index] == YES : index == DURABLE || index == PINNED);
       } else if (manifest.offset(piece) + manifest.pieceLength(piece) <= dataBytes) {
         marks.set(
             index,

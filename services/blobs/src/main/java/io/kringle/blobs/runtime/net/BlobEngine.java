@@ -39,10 +39,10 @@ public interface BlobEngine {
     void discard();
   }
 
-  /** Copies a file into the local store. */
+  /** Copies a file into the local store. A copy that is new is provisional. */
   CompletionStage<Upload> ingest(Path file);
 
-  /** Copies a stream into the local store, and closes the stream, also after a failure. */
+  /** Like {@link #ingest(Path)}, and closes the stream, also after a failure. */
   CompletionStage<Upload> ingest(InputStream content);
 
   /**
@@ -52,6 +52,15 @@ public interface BlobEngine {
    *     they are also synced to disk. Fails with {@code NO_SPACE} if the cache cannot keep the copy
    */
   CompletionStage<Void> fetch(Manifest manifest, Purpose purpose);
+
+  /** Fetches a durable copy, which is provisional unless it exists already. */
+  CompletionStage<Void> fetchProvisional(Manifest manifest);
+
+  /** Durably removes the provisional mark, and returns whether there is a complete copy. */
+  CompletionStage<Boolean> establish(BlobId id);
+
+  /** Like {@link #remove}, if the copy is provisional and not pinned. */
+  CompletionStage<Void> abandon(BlobId id);
 
   /** Removes the mark of a purpose, if the copy exists. */
   CompletionStage<Void> release(BlobId id, Purpose purpose);

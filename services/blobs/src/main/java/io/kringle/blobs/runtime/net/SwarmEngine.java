@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -209,21 +210,19 @@ public final class SwarmEngine implements BlobEngine {
 
   private <T> CompletionStage<T> holding(
       Manifest manifest, Function<BlobFile, CompletionStage<T>> work) {
-    return holding(manifest, manifest.length(), work);
+    return holding(manifest, present -> present.create(manifest), work);
   }
 
-  /**
-   * Creates or resumes a copy, and holds it until the stage of {@code work} completes.
-   *
-   * @param maxBytes the most that the work downloads
-   */
+  /** Creates or resumes a copy, and holds it until the stage of {@code work} completes. */
   private <T> CompletionStage<T> holding(
-      Manifest manifest, long maxBytes, Function<BlobFile, CompletionStage<T>> work) {
+      Manifest manifest,
+      Function<BlobStore, Hold> create,
+      Function<BlobFile, CompletionStage<T>> work) {
     return threads
         .run(
             threads.changes,
             () -> {
-              Hold hold = store().create(manifest, maxBytes);
+              Hold hold = create.apply(store());
               if (manifest.content().isPresent() && swarm != null) {
                 inSwarm(loop -> loop.completedLocally(manifest.id()));
               }
@@ -252,11 +251,30 @@ public final class SwarmEngine implements BlobEngine {
           .thenCompose(fits -> holding(manifest, this::download))
           .thenCompose(done -> threads.change(() -> store().requireRetained(manifest.id())));
     }
+    return holding(manifest, file -> keep(file, purpose));
+  }
+
+  @Override
+  public CompletionStage<Void> fetchProvisional(Manifest manifest) {
     return holding(
         manifest,
-        file -> {
-          file.keep(purpose, true);
-          return downloadAndSync(file);
+        present -> present.createProvisional(manifest),
+        file -> keep(file, Purpose.DURABLE));
+  }
+
+  private CompletionStage<Void> keep(BlobFile file, Purpose purpose) {
+    file.keep(purpose, true);
+    return downloadAndSync(file);
+  }
+
+  @Override
+  public CompletionStage<Boolean> establish(BlobId id) {
+    return threads.run(
+        threads.changes,
+        () -> {
+          Optional<BlobFile> copy = store().find(id);
+          copy.ifPresent(BlobFile::establish);
+          return copy.filter(BlobFile::isComplete).isPresent();
         });
   }
 
@@ -300,7 +318,7 @@ public final class SwarmEngine implements BlobEngine {
     int end = length == 0 ? first : (int) ((offset + length + size - 1) / size);
     return holding(
         manifest,
-        (long) (end - first) * size,
+        present -> present.create(manifest, (long) (end - first) * size),
         file -> {
           InputStream range =
               file.read(
@@ -323,12 +341,22 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> remove(BlobId id) {
+    return remove(id, file -> true);
+  }
+
+  @Override
+  public CompletionStage<Void> abandon(BlobId id) {
+    return remove(id, file -> file.isProvisional() && !file.isKept(Purpose.PINNED));
+  }
+
+  /** Marks change on the same thread, so the condition still holds at the deletion. */
+  private CompletionStage<Void> remove(BlobId id, Predicate<BlobFile> condition) {
     return threads.change(
         () ->
             uploads.unlessOpen(
                 id,
                 () -> {
-                  if (store().delete(id)) {
+                  if (store().find(id).filter(condition).isPresent() && store().delete(id)) {
                     removed(id);
                   }
                 }));
@@ -392,7 +420,11 @@ public final class SwarmEngine implements BlobEngine {
 
   private static LocalCopy describe(BlobFile file) {
     return new LocalCopy(
-        file.manifest(), file.pieces(), file.isKept(Purpose.DURABLE), file.isKept(Purpose.PINNED));
+        file.manifest(),
+        file.pieces(),
+        file.isKept(Purpose.DURABLE),
+        file.isKept(Purpose.PINNED),
+        file.isProvisional());
   }
 
   @Override

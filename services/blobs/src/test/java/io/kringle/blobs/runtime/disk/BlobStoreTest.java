@@ -165,6 +165,21 @@ class BlobStoreTest extends DiskFixture {
   }
 
   @Test
+  void onlyANewCopyIsProvisionalUntilItIsEstablishedAlsoAcrossRestarts() {
+    byte[] content = content(1, 3 * PIECE);
+    store.createProvisional(manifest(content)).close();
+    restart();
+    assertThat(find(content).isProvisional()).isTrue();
+
+    find(content).establish();
+    store.createProvisional(manifest(content)).close();
+    store.ingest(new ByteArrayInputStream(content), bytes -> {}, hashed -> {}).close();
+    restart();
+
+    assertThat(find(content).isProvisional()).isFalse();
+  }
+
+  @Test
   void theStateFileHasAStableFormat() {
     byte[] content = content(1, 3 * PIECE);
     BlobFile file = store.create(manifest(content)).file();
@@ -172,7 +187,7 @@ class BlobStoreTest extends DiskFixture {
     receive(file, content, 1);
 
     assertThat(directory().resolve(file.manifest().id() + ".state"))
-        .hasBinaryContent(new byte[] {1, 'n', 'y', 'n', 'n', 'y', 'n'});
+        .hasBinaryContent(new byte[] {1, 'n', 'y', 'n', 'n', 'n', 'y', 'n'});
   }
 
   @Test
