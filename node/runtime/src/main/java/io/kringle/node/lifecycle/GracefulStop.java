@@ -3,6 +3,7 @@ package io.kringle.node.lifecycle;
 import io.kringle.OnStop;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
 import io.kringle.replication.protocol.Replication;
@@ -113,7 +114,24 @@ final class GracefulStop {
                     + ". Stop no other node until 'kringle status' is ok, and raise"
                     + " kringle.stop-timeout.")
             : Result.ok(hasLeft ? OnStop.LEAVE : OnStop.KEEP_PLACE);
-    outcome = Optional.of(result);
-    waiting.forEach(each -> each.accept(result));
+    if (hasLeft) {
+      // Erasing takes time for each file, and nothing depends on it, so it must not fail the stop.
+      Timer late =
+          world.after(Duration.ofNanos(Math.max(0, deadline - world.now())), () -> finish(result));
+      layers.erase(
+          () -> {
+            late.cancel();
+            finish(result);
+          });
+    } else {
+      finish(result);
+    }
+  }
+
+  private void finish(Result<OnStop> result) {
+    if (outcome.isEmpty()) {
+      outcome = Optional.of(result);
+      waiting.forEach(each -> each.accept(result));
+    }
   }
 }

@@ -116,15 +116,7 @@ public final class MemberLifecycle implements Lifecycle {
     if (mode == OnStop.LEAVE) {
       states.accept(RingMember.State.LEAVING);
     }
-    stopping.prepare(
-        mode,
-        result -> {
-          if (result.equals(Result.ok(OnStop.LEAVE))) {
-            layers.erase(() -> done.accept(result));
-          } else {
-            done.accept(result);
-          }
-        });
+    stopping.prepare(mode, done);
   }
 
   @Override

@@ -54,7 +54,10 @@ public interface Layer {
     return Optional.empty();
   }
 
-  /** Deletes what a node that has left stores outside the arcs, then calls {@code done} once. */
+  /**
+   * Deletes what a node that has left stores outside the arcs, then calls {@code done} once. A stop
+   * waits for that only until its deadline.
+   */
   default void erase(Runnable done) {
     done.run();
   }

@@ -1,7 +1,6 @@
 package io.kringle.blobs.messages;
 
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /**
  * The id of a blob: the SHA-256 of its encoded {@link Manifest}.
@@ -12,8 +11,6 @@ public record BlobId(String hex) implements Comparable<BlobId> {
   /** The length of the binary form. */
   public static final int BYTES = 32;
 
-  private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
-
   /** Validates the digits. */
   public BlobId {
     if (!isValid(hex)) {
@@ -23,7 +20,16 @@ public record BlobId(String hex) implements Comparable<BlobId> {
 
   /** Returns whether a text has the form of an id. */
   public static boolean isValid(String text) {
-    return FORM.matcher(text).matches();
+    if (text.length() != 2 * BYTES) {
+      return false;
+    }
+    for (int i = 0; i < text.length(); i++) {
+      char digit = text.charAt(i);
+      if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the id with the given binary form. */

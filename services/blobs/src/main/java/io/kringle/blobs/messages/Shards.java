@@ -4,7 +4,9 @@ import io.kringle.common.Ranges;
 import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Id;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
 
@@ -23,6 +25,9 @@ public final class Shards {
   /** The collections of all shards, in order. */
   public static final List<Id> COLLECTIONS =
       List.copyOf(IntStream.range(0, COUNT).mapToObj(Shards::middle).toList());
+
+  private static final List<BlobId> FIRST_IDS =
+      IntStream.range(0, COUNT).mapToObj(Shards::first).toList();
 
   private Shards() {}
 
@@ -58,10 +63,14 @@ public final class Shards {
 
   /** Returns the values of a map whose ids belong to a shard. */
   public static <V> List<V> select(NavigableMap<BlobId, V> map, int shard) {
-    return List.copyOf(
-        shard == COUNT - 1
-            ? map.tailMap(first(shard)).values()
-            : map.subMap(first(shard), first(shard + 1)).values());
+    List<V> values = new ArrayList<>();
+    for (Map.Entry<BlobId, V> each : map.tailMap(FIRST_IDS.get(shard)).entrySet()) {
+      if (of(each.getKey()) != shard) {
+        break;
+      }
+      values.add(each.getValue());
+    }
+    return values;
   }
 
   static void check(int shard) {

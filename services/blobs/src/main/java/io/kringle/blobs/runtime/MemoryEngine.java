@@ -56,6 +56,7 @@ public final class MemoryEngine implements BlobEngine {
     final NavigableMap<BlobId, Stored> files = new TreeMap<>();
     private final Set<BlobId> released = new HashSet<>();
     boolean isFull;
+    boolean isSlowToErase;
     private long capacity = 1L << 50;
 
     /** Sets the bytes that the disk has for blobs. Only the shares of tokens depend on it. */
@@ -307,6 +308,9 @@ public final class MemoryEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> erase(List<BlobId> ids) {
+    if (disk.isSlowToErase) {
+      return new CompletableFuture<>();
+    }
     ids.forEach(disk.files::remove);
     return CompletableFuture.completedFuture(null);
   }

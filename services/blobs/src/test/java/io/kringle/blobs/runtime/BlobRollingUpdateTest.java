@@ -77,6 +77,18 @@ class BlobRollingUpdateTest extends BlobRing {
   }
 
   @Test
+  void aStopThatLeavesDoesNotWaitBeyondItsTimeoutForTheDeletionOfFiles() {
+    start(SimulatedRing.builder().nodes(4).seed(1).set("on-stop", "leave"));
+    int holder = holders(put(0, "a")).get(0);
+    disk(holder).isSlowToErase = true;
+    Duration before = ring.now();
+
+    get(ring.stop(holder));
+
+    assertThat(ring.now().minus(before)).isLessThan(Duration.ofSeconds(15));
+  }
+
+  @Test
   void aNewcomerWhoseDownloadsTimeOutIsReadyOnlyWhenItHasTheCopies() {
     start(3, 7);
     List<BlobId> blobs = putAll(4);

@@ -59,7 +59,7 @@ public final class BlobFile {
   private volatile @Nullable KringleException removal;
   private volatile long lastUse;
 
-  /** Keeps a file with a time in the future from being verified again and again. */
+  /** The latest time of the data file that was compared with the state file. */
   private long checkedModification;
 
   /**
@@ -327,15 +327,16 @@ public final class BlobFile {
     return false;
   }
 
-  /** Verifies a synced copy again if another program has written to it. Blocks. */
-  void verifyIfModified() {
-    long modified = data.toFile().lastModified();
-    if (modified != checkedModification && isSynced() && state.isOlderThan(data)) {
-      checkedModification = modified;
-      synchronized (writeLock) {
-        set(SYNCED, false);
+  /** Verifies a synced copy again if another program has written to it at this time. Blocks. */
+  void verifyIfModified(long modifiedMillis) {
+    if (modifiedMillis != checkedModification && isSynced()) {
+      checkedModification = modifiedMillis;
+      if (state.isOlderThan(data)) {
+        synchronized (writeLock) {
+          set(SYNCED, false);
+        }
+        sync();
       }
-      sync();
     }
   }
 

@@ -90,10 +90,11 @@ final class Ingest implements AutoCloseable {
 
   /** Returns false if the source has more than {@code maxLength} bytes. */
   private boolean append(InputStream source, long maxLength) throws IOException {
-    byte[] buffer = new byte[BUFFER_BYTES];
+    // The first buffer is only as large as the content, so a small blob allocates little.
+    byte[] buffer = read(() -> source.readNBytes(BUFFER_BYTES));
     int count;
     do {
-      count = read(source, buffer);
+      count = length == 0 ? buffer.length : read(() -> source.readNBytes(buffer, 0, BUFFER_BYTES));
       if (length + count > maxLength) {
         return false;
       }
@@ -110,14 +111,18 @@ final class Ingest implements AutoCloseable {
         FileIo.sync(file);
       }
       progress.accept(length);
-    } while (count == buffer.length);
+    } while (count == BUFFER_BYTES);
     return true;
   }
 
+  private interface Read<T> {
+    T run() throws IOException;
+  }
+
   /** The stream is the application's, so any exception means that the source has failed. */
-  private static int read(InputStream source, byte[] buffer) throws IOException {
+  private static <T> T read(Read<T> read) throws IOException {
     try {
-      return source.readNBytes(buffer, 0, buffer.length);
+      return read.run();
     } catch (RuntimeException e) {
       throw new IOException(e);
     }

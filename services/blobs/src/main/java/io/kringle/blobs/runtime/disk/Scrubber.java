@@ -3,9 +3,13 @@ package io.kringle.blobs.runtime.disk;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.common.io.Logs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +92,21 @@ final class Scrubber {
       if (file.isCache() || !file.isComplete()) {
         continue;
       }
-      if (file.data().toFile().length() < file.manifest().length()) {
+      Optional<BasicFileAttributes> whole =
+          attributes(file).filter(found -> found.size() >= file.manifest().length());
+      if (whole.isPresent()) {
+        file.verifyIfModified(whole.get().lastModifiedTime().toMillis());
+      } else if (file.manifest().pieces() > 0) {
         file.verify(file.manifest().pieces() - 1, (at, chunk) -> {});
-      } else {
-        file.verifyIfModified();
       }
+    }
+  }
+
+  private static Optional<BasicFileAttributes> attributes(BlobFile file) {
+    try {
+      return Optional.of(Files.readAttributes(file.data(), BasicFileAttributes.class));
+    } catch (IOException unreadable) {
+      return Optional.empty();
     }
   }
 

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
@@ -14,6 +15,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -26,6 +28,9 @@ final class TemporaryDirectory {
   private static final Logger LOG = Logs.get(TemporaryDirectory.class);
   private static final String PREFIX = "kringle-blobs-";
   private static final String LOCK = "lock";
+
+  /** A deletion can take a millisecond per file, and a stop must not depend on their number. */
+  static final int MAX_FILES_TO_AWAIT = 1_000;
 
   /**
    * Marks the directories of this process, which it must not probe: closing any channel of a file
@@ -94,8 +99,27 @@ final class TemporaryDirectory {
     FileIo.delete(directory);
   }
 
-  /** Deletes the directory with its files. Blocks. */
+  /** Deletes the directory with its files. Blocks, unless it has many. */
   void close() {
+    if (hasManyFiles()) {
+      // Not a daemon, so that a program that ends by itself finishes the deletion.
+      Thread cleaner = new Thread(this::deleteAndUnlock, "kringle-blob-cleaner");
+      cleaner.setDaemon(false);
+      cleaner.start();
+    } else {
+      deleteAndUnlock();
+    }
+  }
+
+  private boolean hasManyFiles() {
+    try (Stream<Path> files = Files.list(path)) {
+      return files.skip(MAX_FILES_TO_AWAIT).findAny().isPresent();
+    } catch (IOException | UncheckedIOException unreadable) {
+      return false;
+    }
+  }
+
+  private void deleteAndUnlock() {
     try (lock) {
       if (Files.exists(path)) {
         delete(path);

@@ -364,7 +364,8 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> erase(List<BlobId> ids) {
-    return ids.isEmpty()
+    // A temporary directory is deleted as a whole when the node ends.
+    return ids.isEmpty() || directory.isEmpty()
         ? completedFuture(null)
         : threads.change(() -> ids.forEach(store()::erase));
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -225,6 +226,18 @@ class BlobStoreTest extends DiskFixture {
     Files.createFile(directory.resolve(lock));
     Files.createFile(directory.resolve("blob.data"));
     return directory;
+  }
+
+  @Test
+  void aTemporaryDirectoryWithManyFilesDisappearsAfterItsClose() throws IOException {
+    TemporaryDirectory temporary = new TemporaryDirectory(root);
+    for (int number = 0; number <= TemporaryDirectory.MAX_FILES_TO_AWAIT; number++) {
+      Files.createFile(temporary.path().resolve(number + ".data"));
+    }
+
+    temporary.close();
+
+    Await.await().until(() -> Files.notExists(temporary.path()));
   }
 
   @Test
