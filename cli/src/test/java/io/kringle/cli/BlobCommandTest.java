@@ -55,9 +55,14 @@ final class BlobCommandTest {
 
   /** Runs a command whose standard input is the content, and returns its standard output. */
   private String run(int exit, Kringle node, Object... arguments) {
+    return run(exit, List.of(node), arguments);
+  }
+
+  private String run(int exit, List<Kringle> nodes, Object... arguments) {
     List<String> all = new ArrayList<>();
     List.of(arguments).forEach(argument -> all.add(argument.toString()));
-    all.addAll(List.of("--node", node.httpEndpoint().orElseThrow()));
+    List<String> addresses = nodes.stream().map(node -> node.httpEndpoint().orElseThrow()).toList();
+    all.addAll(List.of("--node", String.join(",", addresses)));
     InputStream originalIn = System.in;
     PrintStream originalOut = System.out;
     PrintStream originalErr = System.err;
@@ -83,6 +88,26 @@ final class BlobCommandTest {
       System.setErr(originalErr);
     }
     return out.toString(UTF_8).strip();
+  }
+
+  @Test
+  void aFileGoesToTheNextNodeIfOneCannotWriteBlobs() throws IOException {
+    Path data = directory.resolve("data");
+    try (Kringle broken =
+            Kringle.builder()
+                .name("cellar")
+                .set("data", data.toString())
+                .http("127.0.0.1:0")
+                .startAndWait();
+        Kringle healthy = start()) {
+      Files.createFile(data.resolve("blobs"));
+
+      run(Exit.UNAVAILABLE, List.of(broken, healthy), "blob", "put", "-");
+      assertThat(err.toString(UTF_8)).contains("the node cellar", "put through another node");
+
+      String id = run(0, List.of(broken, healthy), "blob", "put", file).strip();
+      assertThat(healthy.blobs().info(id).await().length()).isEqualTo(content.length);
+    }
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.kringle.cli.blobs;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
+import io.kringle.Finding;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.OutputPath;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,28 +62,47 @@ public final class BlobCommand {
           Optional<Integer> copies)
       throws IOException {
     copies.ifPresent(count -> ArgumentChecks.parsed(() -> BlobOptions.DEFAULT.copies(count)));
-    BlobClient blobs = new BlobClient(node.client());
-    Path path = Path.of(file);
-    BlobInfo blob;
-    try (InputStream in = ProgressInputStream.open(file)) {
-      InputStream content = in;
-      long length = 0;
-      // Files in /proc have content although their size is zero.
-      if (!file.equals("-") && Files.isRegularFile(path) && Files.size(path) > 0) {
-        UnchangedFileStream unchanged = new UnchangedFileStream(in, path);
-        content = unchanged;
-        length = unchanged.size();
-      }
-      try (Progress bar = Progress.onTerminal("bytes sent", length)) {
-        blob = blobs.put(content, length, name, copies, bar);
-      }
-    }
+    BlobInfo blob = upload(node.client(), file, name, copies);
     node.print(blob, blob.id());
     if (blob.copies() < blob.wantedCopies()) {
       System.err.printf(
           "note: the blob has only %s; it gets the others when nodes return or join%n",
           copies(blob));
     }
+  }
+
+  /** Moves on from a node that cannot write blobs, if the file can be read again. */
+  private static BlobInfo upload(
+      NodeClient nodes, String file, Optional<String> name, Optional<Integer> copies)
+      throws IOException {
+    Path path = Path.of(file);
+    // Files in /proc have content although their size is zero.
+    boolean isRegular = !file.equals("-") && Files.isRegularFile(path) && Files.size(path) > 0;
+    for (int attempt = 1; ; attempt++) {
+      try (InputStream in = ProgressInputStream.open(file)) {
+        InputStream content = in;
+        long length = 0;
+        if (isRegular) {
+          UnchangedFileStream unchanged = new UnchangedFileStream(in, path);
+          content = unchanged;
+          length = unchanged.size();
+        }
+        try (Progress bar = Progress.onTerminal("bytes sent", length)) {
+          return new BlobClient(nodes).put(content, length, name, copies, bar);
+        }
+      } catch (CommandFailure failure) {
+        if (!isRegular || attempt == nodes.size() || !isOfDisk(failure)) {
+          throw failure;
+        }
+        System.err.println("note: " + failure.getMessage());
+        nodes.advance();
+      }
+    }
+  }
+
+  private static boolean isOfDisk(CommandFailure failure) {
+    return Stream.of(Finding.STORAGE_FAILED, Finding.DISK_NEARLY_FULL)
+        .anyMatch(finding -> String.valueOf(failure.getMessage()).contains(finding.tag("")));
   }
 
   @Command(

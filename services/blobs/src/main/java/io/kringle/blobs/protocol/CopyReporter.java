@@ -1,7 +1,6 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.Finding;
-import io.kringle.KringleException;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
@@ -415,7 +414,10 @@ final class CopyReporter implements Heartbeats.Listener {
           Finding.BLOB_COPIES_MISSING,
           "blobs of which this node must still make a durable copy: " + unmet);
     }
-    store.writeFault().ifPresent(fault -> reportFault(fault, report));
+    store
+        .writeFault()
+        .map(WriteFault::new)
+        .ifPresent(fault -> report.lastingRisk(fault.finding(), fault.describe("this node")));
     limits.shares().warning().ifPresent(text -> report.action(Finding.TOKEN_NEAR_SHARE, text));
     List<BlobId> unlisted = unlisted();
     if (!unlisted.isEmpty()) {
@@ -426,16 +428,6 @@ final class CopyReporter implements Heartbeats.Listener {
                   + " put the file blobs/ID.data of the data directory; to free it, delete its id")
               .formatted(unlisted.size(), unlisted.get(0), BlobRetention.GRACE.toDays()));
     }
-  }
-
-  private static void reportFault(KringleException fault, HealthReport report) {
-    boolean isFull = fault.kind() == KringleException.Kind.NO_SPACE;
-    report.lastingRisk(
-        isFull ? Finding.DISK_NEARLY_FULL : Finding.STORAGE_FAILED,
-        "blobs cannot be written on this node (%s): %s"
-            .formatted(
-                fault.getMessage(),
-                isFull ? "free space on its disk" : "repair its disk, or make it writable"));
   }
 
   int assignments() {

@@ -129,7 +129,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   private KringleFuture<BlobInfo> put(
       BlobOptions options, Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
-    return run(LivePuts.NAME, engine -> puts.run(options, () -> ingest.apply(engine)));
+    return run(LivePuts.NAME, engine -> puts.run(engine, options, ingest));
   }
 
   @Override

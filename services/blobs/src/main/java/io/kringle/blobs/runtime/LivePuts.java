@@ -7,14 +7,17 @@ import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.protocol.BlobsLayer;
+import io.kringle.blobs.protocol.WriteFault;
 import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.admission.Lane;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Takes a put from the copy of its content on this node's disk to its durable copies. Thread-safe.
@@ -31,7 +34,9 @@ record LivePuts(NodeContext context, TransferWindows transfers, Runnable reportC
    * @throws IllegalArgumentException if the options are malformed
    */
   KringleFuture<BlobInfo> run(
-      BlobOptions options, Supplier<CompletionStage<BlobEngine.Upload>> ingest) {
+      BlobEngine engine,
+      BlobOptions options,
+      Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
     Optional<String> name = options.name().map(CatalogItem::checkName);
     Optional<BlobId> expected = options.expectedId().map(BlobId::new);
     if (expected.isPresent() && name.isEmpty()) {
@@ -39,7 +44,21 @@ record LivePuts(NodeContext context, TransferWindows transfers, Runnable reportC
     }
     return transfers.run(
         NAME,
-        () -> ingest.get().thenCompose(upload -> store(upload, options.copies(), name, expected)));
+        () ->
+            ingest
+                .apply(engine)
+                .exceptionallyCompose(thrown -> explain(engine, thrown))
+                .thenCompose(upload -> store(upload, options.copies(), name, expected)));
+  }
+
+  private <T> CompletionStage<T> explain(BlobEngine engine, Throwable thrown) {
+    return CompletableFuture.failedFuture(
+        engine
+            .writeFault()
+            .filter(fault -> fault.kind() == ApiFailures.of(thrown).kind())
+            .<Throwable>map(
+                fault -> new WriteFault(fault).ofPut(context.node().members().self().name()))
+            .orElse(thrown));
   }
 
   private CompletionStage<BlobInfo> store(

@@ -74,7 +74,11 @@ class UnwritableDiskTest {
     assertThat(before.copies()).isEqualTo(3);
     assertThat(during).extracting(BlobInfo::copies).containsOnly(2);
     assertThat(faults(broken)).hasSize(1);
-    assertThatThrownBy(() -> put(broken, 3)).message().doesNotContain("Exception");
+    assertThatThrownBy(() -> put(broken, 3))
+        .message()
+        .doesNotContain("Exception")
+        .contains("the node " + broken.members().self().name(), "put through another node")
+        .endsWith(Finding.STORAGE_FAILED.tag(""));
 
     Files.delete(blobs);
     Files.move(aside, blobs);
