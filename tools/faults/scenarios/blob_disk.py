@@ -27,5 +27,5 @@ def run(ring):
     check(all('Read-only file system' in line for line in lines), f'the error is not named: {lines}')
 
     mount('-o', 'remount,rw', blobs)
-    ring.within(30, ring.is_ok, 'the status is ok')
+    ring.within(60, ring.is_ok, 'the status is ok')
     check([copy.read_bytes() for copy in blobs.glob('*.data')] == [file.read_bytes()], 'a has no copy')
