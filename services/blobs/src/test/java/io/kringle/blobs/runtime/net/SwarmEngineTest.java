@@ -315,9 +315,14 @@ class SwarmEngineTest {
   @Test
   void aSourceThatThrowsAnUncheckedExceptionIsInvalid() {
     InputStream broken =
-        new ByteArrayInputStream(new byte[1]) {
+        new InputStream() {
           @Override
-          public int readNBytes(byte[] into, int offset, int length) {
+          public int read() {
+            throw new IllegalStateException("broken");
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) {
             throw new IllegalStateException("broken");
           }
         };
