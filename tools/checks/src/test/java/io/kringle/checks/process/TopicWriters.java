@@ -149,7 +149,7 @@ final class TopicWriters {
     private void refused(String text, HttpResponse<String> response) {
       JsonNode problem = Web.json(response);
       switch (problem.path("type").asText()) {
-        case "urn:kringle:unavailable" -> again(text);
+        case "urn:kringle:unavailable", "urn:kringle:overloaded" -> again(text);
         case "urn:kringle:outcome-unknown", "urn:kringle:closed" -> goOn(text);
         default -> ended.completeExceptionally(new AssertionError(problem.toString()));
       }
