@@ -75,7 +75,7 @@ public final class MemoryEngine implements BlobEngine {
       return file != null && file.isComplete && file.marks.contains(Purpose.DURABLE);
     }
 
-    /** Returns whether the disk has a durable copy, or had one until the catalog released it. */
+    /** Returns whether the disk has a durable copy, or had one until it was released or erased. */
     public boolean hadDurable(BlobId id) {
       return hasDurable(id) || released.contains(id);
     }
@@ -311,6 +311,7 @@ public final class MemoryEngine implements BlobEngine {
     if (disk.isSlowToErase) {
       return new CompletableFuture<>();
     }
+    ids.stream().filter(disk::hasDurable).forEach(disk.released::add);
     ids.forEach(disk.files::remove);
     return CompletableFuture.completedFuture(null);
   }
