@@ -89,6 +89,11 @@ public final class RestoreService {
     if (!isReady(done)) {
       return;
     }
+    if (!replica.range().contains(request.at())) {
+      // The arc was split while the request waited for the disk.
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
     Step step = request.step();
     Optional<String> obstacle = obstacle(request.plan(), step);
     if (obstacle.isPresent()) {
