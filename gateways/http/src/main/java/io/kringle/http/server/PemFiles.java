@@ -4,9 +4,11 @@ import io.kringle.common.io.TextInput;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -56,8 +58,16 @@ public record PemFiles(Path chain, Path key) {
   Loaded load() throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates;
     try (InputStream file = TextInput.open(chain)) {
+      byte[] bytes = file.readAllBytes();
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      // JDK 25 skips a last certificate that has been written only in part.
+      if (text.lastIndexOf("-----BEGIN") > text.lastIndexOf("-----END")) {
+        throw new CertificateException("the last certificate has no end");
+      }
       certificates =
-          CertificateFactory.getInstance("X.509").generateCertificates(file).stream()
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(bytes))
+              .stream()
               .map(X509Certificate.class::cast)
               .toList();
     } catch (CertificateException malformed) {
