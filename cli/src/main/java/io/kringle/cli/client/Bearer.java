@@ -11,8 +11,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a command presents to the nodes: its token, or the signature of the ring key once the ring
- * can no longer tell whether that token is valid. Thread-safe.
+ * The credential of a command: its token, or the signature of the ring key once the ring can no
+ * longer tell whether that token is valid. Thread-safe.
  */
 final class Bearer {
   private final Optional<String> token;

@@ -1,6 +1,6 @@
 package io.kringle.blobs.protocol;
 
-/** What a node does with one of its copies after a response of the catalog. */
+/** The change that a response of the catalog requires of a local copy. */
 public enum CopyChange {
   /** Removes the provisional mark. */
   ESTABLISH,
