@@ -20,7 +20,7 @@ public interface Backups {
   /** Reads the next page of a backup, in which the {@code skipped} ranges are missing. */
   void read(
       Optional<String> cursor,
-      boolean includesCaches,
+      boolean includesDisposable,
       List<Arc> skipped,
       Consumer<Result<BackupService.Page>> done);
 

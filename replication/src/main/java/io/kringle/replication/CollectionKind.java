@@ -5,37 +5,19 @@ import io.kringle.ring.Id;
 /**
  * A namespace of replicated collections, such as task queues. The kind is the last byte of a
  * collection's id, so collections of different kinds never share an id, whatever their names. The
- * id is part of every request, log entry and stored item, so all of these identify their kind.
+ * id is part of every request, log entry and stored item, so all of these identify their kind. The
+ * number also decides how the items are treated, so a node that lacks the feature treats them
+ * alike.
  *
  * @param number 0 to 255; persisted, so a kind keeps its number for good. Kringle's own numbers are
  *     below 128
  */
 public record CollectionKind(int number) {
-  /** The partitions of task queues. */
-  public static final CollectionKind TASKS = new CollectionKind(1);
-
-  /** The stored responses of deduplicated service calls, one collection per key. */
-  public static final CollectionKind CALLS = new CollectionKind(2);
-
-  /** The shards of the lease table. */
-  public static final CollectionKind LEASES = new CollectionKind(3);
-
-  /** Sagas, one collection per name. */
-  public static final CollectionKind SAGAS = new CollectionKind(10);
-
-  /** The partitions of the queues that run the actions of sagas. */
-  public static final CollectionKind SAGA_TASKS = new CollectionKind(11);
-
-  /** The names of topics and their consumers. */
-  public static final CollectionKind TOPIC_INDEX = new CollectionKind(20);
-
-  /** The shards of the catalog of blobs. */
-  public static final CollectionKind BLOBS = new CollectionKind(30);
-
-  /** The shards of all caches. */
-  public static final CollectionKind CACHES = new CollectionKind(40);
-
   private static final int MASK = 0xff;
+  private static final int FIRST_URGENT = 3;
+  private static final int LAST_URGENT = 5;
+  private static final int FIRST_DISPOSABLE = 40;
+  private static final int LAST_DISPOSABLE = 49;
 
   public CollectionKind {
     if (number < 0 || number > MASK) {
@@ -44,6 +26,22 @@ public record CollectionKind(int number) {
               + " was "
               + number);
     }
+  }
+
+  /**
+   * Whether changes are small and others wait for them, so that they pass a disk that is behind.
+   * This holds for the numbers 3 to 5.
+   */
+  public boolean isUrgent() {
+    return number >= FIRST_URGENT && number <= LAST_URGENT;
+  }
+
+  /**
+   * Whether a ring can do without the items. Backups omit them unless asked, a restore removes
+   * them, and they count against no token's share of space. This holds for the numbers 40 to 49.
+   */
+  public boolean isDisposable() {
+    return number >= FIRST_DISPOSABLE && number <= LAST_DISPOSABLE;
   }
 
   public static CollectionKind of(Id collection) {

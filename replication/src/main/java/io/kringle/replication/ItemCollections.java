@@ -32,7 +32,7 @@ public interface ItemCollections {
   Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(2);
 
   /** The maximum that a crash sets {@link #time} back while a handler has a deadline. */
-  Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
+  Duration MAX_CLOCK_LOSS = ReplicationConfig.MAX_CLOCK_LOSS;
 
   /** The maximum size of one change, including keys. */
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;

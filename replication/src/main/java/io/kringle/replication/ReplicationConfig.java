@@ -41,6 +41,9 @@ public record ReplicationConfig(
   /** The maximum size of key and value together, in bytes. It fits a frame of 1 MiB. */
   public static final int MAX_RECORD_BYTES = 950 * 1024;
 
+  /** The most by which a crash sets back the clock of an arc that waits for a deadline. */
+  public static final Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
+
   /** The maximum lease. A restarted voter assumes that it is bound for this long. */
   public static final Duration MAX_LEASE = Duration.ofMillis(500);
 

@@ -33,14 +33,15 @@ public interface Transactions {
    *
    * @param turn if present, the read waits until the key's leader grants this turn
    */
-  void read(String key, Optional<Turn> turn, Duration timeout, Consumer<Result<Observation>> done);
+  void read(
+      String key, Optional<TurnRequest> turn, Duration timeout, Consumer<Result<Observation>> done);
 
   /**
    * Applies all writes, if no record has changed since it was read. Ends the turns at all these
    * keys, unless it fails or conflicts.
    *
    * @param writes their conditions are ignored; their only edit may be {@link Edit.KeepExpiry}
-   * @param turn the {@link Turn#id} with which the keys were read; 0: none
+   * @param turn the {@link TurnRequest#id} with which the keys were read; 0: none
    * @param timeout applies to each of up to four phases
    * @param done the outcomes of the writes in order, or empty after a conflict. Only with {@code
    *     OUTCOME_UNKNOWN} may a failed transaction have been committed
@@ -97,24 +98,24 @@ public interface Transactions {
    * @param isOverdue whether the transaction has waited for as long as the longest turn, and so
    *     goes before all that have not. A client needs the role {@code write} for this
    */
-  record Turn(long id, long ticket, long millis, boolean isOverdue) {
+  record TurnRequest(long id, long ticket, long millis, boolean isOverdue) {
     /** Limits the time for which a dead transaction delays others. */
     public static final long MAX_MILLIS = 3_000;
 
     /** Orders transactions alike at every leader, so that none waits for another in a cycle. */
-    public static final Comparator<Turn> OLDEST_FIRST =
-        Comparator.comparing(Turn::isOverdue, Comparator.reverseOrder())
-            .thenComparingLong(Turn::ticket)
-            .thenComparingLong(Turn::id);
+    public static final Comparator<TurnRequest> OLDEST_FIRST =
+        Comparator.comparing(TurnRequest::isOverdue, Comparator.reverseOrder())
+            .thenComparingLong(TurnRequest::ticket)
+            .thenComparingLong(TurnRequest::id);
 
-    public Turn {
+    public TurnRequest {
       Ranges.atLeast("the id of a turn", 1, id);
       Ranges.number("a ticket", ticket);
       Ranges.atLeast("the length of a turn", 1, millis);
       Ranges.atMost("the length of a turn", MAX_MILLIS, millis);
     }
 
-    public boolean precedes(Turn other) {
+    public boolean precedes(TurnRequest other) {
       return OLDEST_FIRST.compare(this, other) < 0;
     }
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
-import io.kringle.replication.internal.ManualWorld;
+import io.kringle.replication.context.ManualWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

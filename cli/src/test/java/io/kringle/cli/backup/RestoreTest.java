@@ -30,9 +30,9 @@ import io.kringle.common.Bytes;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.Schemas;
-import io.kringle.replication.messages.BackupMessage.Content;
-import io.kringle.replication.messages.BackupMessage.Row;
-import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Codec;
 import io.kringle.spi.BackupService;
@@ -418,7 +418,7 @@ final class RestoreTest {
   }
 
   private static boolean isFeatureItem(Row row) {
-    return row.value() instanceof Stored.CollectionItem && !BackupRows.isClock(row.key());
+    return row.value() instanceof Stored.CollectionItem && !CollectionClock.isClock(row.key());
   }
 
   private byte[] manyRecords(int count) throws IOException {

@@ -5,9 +5,10 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.spi.BlobReference;
-import io.kringle.replication.messages.BackupMessage.Content;
-import io.kringle.replication.messages.BackupMessage.Row;
-import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.backup.BackupRows;
+import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -174,9 +175,9 @@ public final class BackupVerifier {
       version = Math.max(version, state.version());
       in.records += state.value().isPresent() ? 1 : 0;
     } else if (row.value() instanceof Stored.CollectionItem item
-        && !BackupRows.isClock(row.key())) {
+        && !CollectionClock.isClock(row.key())) {
       require(
-          in.lastKey.startsWith(StorageKeys.ofCollectionItem(id, BackupRows.CLOCK_KEY)),
+          in.lastKey.startsWith(StorageKeys.ofCollectionItem(id, CollectionClock.KEY)),
           "a collection has no clock");
       in.items++;
       blobOf(item).ifPresent(in.blobs::add);

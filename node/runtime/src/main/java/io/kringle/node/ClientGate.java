@@ -4,7 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.access.Grant;
-import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;

@@ -3,7 +3,7 @@ package io.kringle.node;
 import io.kringle.codec.WireMessages;
 import io.kringle.node.spi.Features;
 import io.kringle.node.tokens.TokenMessage;
-import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.protocol.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.routing.messages.RoutingWireNumbers;

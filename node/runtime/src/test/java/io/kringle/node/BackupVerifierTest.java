@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.kringle.IdRange;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
-import io.kringle.replication.messages.BackupMessage.Content;
-import io.kringle.replication.messages.BackupMessage.Row;
-import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.backup.BackupRows;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;

@@ -9,7 +9,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Transactions.Observation;
-import io.kringle.replication.Transactions.Turn;
+import io.kringle.replication.Transactions.TurnRequest;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome.Written;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs the body of one transaction, commits what it decides, and repeats both after a conflict.
- * Each repetition first asks for a {@link Turn} at the keys of the attempt before, and so waits for
- * older transactions instead of backing off.
+ * Each repetition first asks for a {@link TurnRequest} at the keys of the attempt before, and so
+ * waits for older transactions instead of backing off.
  *
  * <p>Invariant: only the current attempt has an effect, and none once {@code done} has been called.
  */
@@ -40,10 +40,10 @@ final class OptimisticTransaction<T> {
   private static final Duration TURN_STEP = Duration.ofMillis(100);
 
   /**
-   * A transaction is {@linkplain Turn#isOverdue overdue} this long after its first conflict, or
-   * after half of its attempts.
+   * A transaction is {@linkplain TurnRequest#isOverdue overdue} this long after its first conflict,
+   * or after half of its attempts.
    */
-  private static final Duration OVERDUE_AFTER = Duration.ofMillis(Turn.MAX_MILLIS);
+  private static final Duration OVERDUE_AFTER = Duration.ofMillis(TurnRequest.MAX_MILLIS);
 
   private final Store store;
   private final Transactions records;
@@ -92,7 +92,7 @@ final class OptimisticTransaction<T> {
       ticket = ticket == 0 ? records.nextTicket() : ticket;
       boolean isLate =
           since(firstConflictAt).compareTo(OVERDUE_AFTER) >= 0 || attempts >= MAX_ATTEMPTS / 2;
-      Turn turn = new Turn(turnId, ticket, turnMillis, isLate && load.mayWrite);
+      TurnRequest turn = new TurnRequest(turnId, ticket, turnMillis, isLate && load.mayWrite);
       fetch(
           List.copyOf(turns),
           Optional.of(turn),
@@ -135,7 +135,7 @@ final class OptimisticTransaction<T> {
 
     private void fetch(
         List<String> keys,
-        Optional<Turn> turn,
+        Optional<TurnRequest> turn,
         Map<String, Observation> into,
         Consumer<Result<Integer>> answered) {
       if (isDecided || hasEnded) {
@@ -245,7 +245,7 @@ final class OptimisticTransaction<T> {
       turns.addAll(keys);
       turnId = turnId == 0 ? 1 + store.world.random().nextLong(Long.MAX_VALUE) : turnId;
       Duration length = since(runningSince).multipliedBy(2).plus(TURN_STEP.multipliedBy(attempts));
-      turnMillis = Math.min(Turn.MAX_MILLIS, length.toMillis());
+      turnMillis = Math.min(TurnRequest.MAX_MILLIS, length.toMillis());
       Attempt next = new Attempt();
       if (place.filter(own -> own.covers(keys)).isPresent()) {
         next.takeTurns();
@@ -282,7 +282,7 @@ final class OptimisticTransaction<T> {
   }
 
   /** Returns the time after which a request for a turn is replaced by one that may be overdue. */
-  private Duration waitFor(Turn turn) {
+  private Duration waitFor(TurnRequest turn) {
     if (turn.isOverdue()) {
       // Many older transactions may be in line.
       return timeLimit();

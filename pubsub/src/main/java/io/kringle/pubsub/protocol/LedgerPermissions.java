@@ -11,7 +11,7 @@ import io.kringle.common.Bytes;
 import io.kringle.pubsub.protocol.durable.DurableEntry;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;

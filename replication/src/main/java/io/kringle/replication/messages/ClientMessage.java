@@ -1,5 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -17,9 +19,24 @@ import java.util.Optional;
 
 /**
  * A message between a node that requests an operation and the leader for its key. This type holds
- * leader lookups and rejections; records, ledgers, collections and watches have their own subtypes.
+ * leader lookups and rejections; each subject has a subtype in its own package.
  */
 public interface ClientMessage extends Message {
+  /** Whether this request only writes, so that its reply needs no room for values. */
+  default boolean isWrite() {
+    return this instanceof Mutation;
+  }
+
+  /** Whether the leader may hold this request until it has news. */
+  default boolean isLongPoll() {
+    return false;
+  }
+
+  /** Whether this request is a part of a larger read, whose next part its reply may start. */
+  default boolean isPartOfRead() {
+    return false;
+  }
+
   /**
    * Requests the leader of an id. The leader replies {@link Located}, any other node {@link
    * NotLeader}.
@@ -41,14 +58,36 @@ public interface ClientMessage extends Message {
   }
 
   /** A response to the node that started an operation. */
-  interface Reply extends ClientMessage {}
+  interface Reply extends ClientMessage {
+    long NO_INDEX = -1;
+
+    /** Returns the approximate size of the values that it carries. */
+    default long valueBytes() {
+      return 0;
+    }
+
+    /** Returns the log index that the arc had applied after a write, or {@link #NO_INDEX}. */
+    default long appliedIndex() {
+      return NO_INDEX;
+    }
+  }
+
+  /** A rejection whose reason the leader states. */
+  interface Rejection extends Reply {
+    Failure.Kind kind();
+
+    String reason();
+
+    /** Whether the attempt had no effect, and the sender retries until its timeout. */
+    boolean isTransient();
+  }
 
   /** The reply to one write or one appended item. */
   sealed interface MutationReply extends Reply
-      permits RecordMessage.WriteReply,
-          RecordMessage.Forgotten,
-          LedgerMessage.Added,
-          LedgerMessage.NotNext,
+      permits DataReply.WriteReply,
+          Forgotten,
+          DataReply.Added,
+          DataReply.NotNext,
           NotLeader,
           Dropped,
           Busy,
@@ -145,4 +184,14 @@ public interface ClientMessage extends Message {
 
   /** Rejects a request without effect, because the arc is being restored from a backup. */
   record Restoring() implements MutationReply {}
+
+  /**
+   * Rejects a write without effect, because after many later writes the record cannot tell whether
+   * it is a duplicate. {@code applied} is the current log index.
+   */
+  record Forgotten(long applied) implements MutationReply {
+    public Forgotten {
+      Ranges.notNegative("an index", applied);
+    }
+  }
 }

@@ -1,8 +1,9 @@
 package io.kringle.replication.protocol;
 
-import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.internal.group.RaftGroups;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
@@ -12,6 +13,7 @@ import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;
+import java.util.Objects;
 
 /** Gives each replica access to the other replicas of its node. */
 final class ReplicaRegistry implements ReplicationContext.Replicas {
@@ -73,5 +75,21 @@ final class ReplicaRegistry implements ReplicationContext.Replicas {
     return groups.all().stream()
         .flatMap(group -> group.replica.configuration().members().stream())
         .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));
+  }
+
+  @Override
+  public void setAside(long arc, ArcStorage.Batch batch) {
+    replication.subjects.setAside.add(
+        Objects.requireNonNull(groups.byArc().get(arc)).replica, batch);
+  }
+
+  @Override
+  public boolean isSettingAside(Arc range) {
+    return replication.subjects.setAside.occupies(range);
+  }
+
+  @Override
+  public boolean hasSetAside() {
+    return !replication.subjects.setAside.ranges().isEmpty();
   }
 }

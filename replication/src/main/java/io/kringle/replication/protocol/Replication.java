@@ -14,46 +14,41 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.UnavailableArc;
-import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Leadership;
-import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.DiskCheck;
-import io.kringle.replication.internal.group.DiskGossip;
-import io.kringle.replication.internal.group.InitialReplicas;
-import io.kringle.replication.internal.group.Merger;
-import io.kringle.replication.internal.group.Merges;
-import io.kringle.replication.internal.group.NewerVoterSets;
-import io.kringle.replication.internal.group.PeerDiskCheck;
-import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.internal.group.RaftGroups;
-import io.kringle.replication.internal.group.Recoveries;
-import io.kringle.replication.internal.group.RecoveryFencing;
-import io.kringle.replication.internal.group.ReplicaCreation;
-import io.kringle.replication.internal.group.RingObserver;
-import io.kringle.replication.internal.group.SenderVerification;
-import io.kringle.replication.internal.group.SpaceMonitor;
-import io.kringle.replication.internal.group.StaleReplicaCheck;
-import io.kringle.replication.internal.group.StorageRecovery;
-import io.kringle.replication.internal.group.UnderReplication;
-import io.kringle.replication.internal.leading.RecordService;
-import io.kringle.replication.internal.operations.HintTree;
-import io.kringle.replication.internal.operations.OperationClient;
-import io.kringle.replication.internal.operations.OperationServer;
-import io.kringle.replication.internal.operations.RingBackups;
-import io.kringle.replication.internal.operations.RingCollections;
-import io.kringle.replication.internal.operations.RingLedgers;
-import io.kringle.replication.internal.operations.RingRecords;
-import io.kringle.replication.internal.transfer.Transfers;
+import io.kringle.replication.arcs.ArcHealthCheck;
+import io.kringle.replication.arcs.DiskCheck;
+import io.kringle.replication.arcs.DiskGossip;
+import io.kringle.replication.arcs.InitialReplicas;
+import io.kringle.replication.arcs.Merger;
+import io.kringle.replication.arcs.Merges;
+import io.kringle.replication.arcs.NewerVoterSets;
+import io.kringle.replication.arcs.PeerDiskCheck;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.arcs.Recoveries;
+import io.kringle.replication.arcs.RecoveryFencing;
+import io.kringle.replication.arcs.ReplicaCreation;
+import io.kringle.replication.arcs.RingObserver;
+import io.kringle.replication.arcs.SenderVerification;
+import io.kringle.replication.arcs.SpaceMonitor;
+import io.kringle.replication.arcs.StaleReplicaCheck;
+import io.kringle.replication.arcs.StorageRecovery;
+import io.kringle.replication.arcs.UnderReplication;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.backup.SetAsideReplica;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.replication.messages.SetAsideReplica;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
+import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
@@ -101,11 +96,7 @@ public final class Replication {
   private final Handover handover;
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
-  private final HintTree hints;
-  private final RingRecords records;
-  private final Ledgers ledgers;
-  private final RingCollections collections;
-  private final Backups backups;
+  final AllSubjects subjects;
   private Optional<StorageRecovery> storageRecovery = Optional.empty();
   private boolean hasStarted;
 
@@ -145,24 +136,19 @@ public final class Replication {
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.initialReplicas = new InitialReplicas(node, groups.all());
     this.diskGossip = new DiskGossip(node);
-    OperationClient client = new OperationClient(node, server);
-    this.hints = new HintTree(client, groups);
-    this.records = new RingRecords(node, client, hints, groups);
-    this.ledgers = new RingLedgers(client);
-    this.collections = new RingCollections(client);
-    this.backups = new RingBackups(node, client);
+    this.subjects = new AllSubjects(new OperationClient(node, server));
   }
 
   /** Recovers the replicas from storage, and starts listening. Call it once, first. */
   public void start() {
     node.keyIndex.load();
-    node.history.interrupt(Arc.CIRCLE);
+    node.dataReplaced(Arc.CIRCLE);
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
         node.removedReplicas.restore(stored.arc(), removed);
       } else if (meta instanceof SetAsideReplica kept) {
-        node.setAside.restore(stored.arc(), kept);
+        subjects.setAside.restore(stored.arc(), kept);
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.restore(heard);
         node.spaceShares.restore(heard.charges());
@@ -176,7 +162,7 @@ public final class Replication {
     initialReplicas.begin();
     hasStarted = true;
     server.listen();
-    hints.listen();
+    subjects.hints.listen();
     node.ring.listen(new RingObserver(node, groups, fencing));
     node.ring.listen(merger);
     spaceMonitor.start();
@@ -341,8 +327,8 @@ public final class Replication {
     staleReplicas.checkAll();
     merger.check();
     fencing.check();
-    hints.tick();
-    records.transactions().recoverOverdue();
+    subjects.hints.tick();
+    subjects.transactions.recoverOverdue();
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();
@@ -358,15 +344,15 @@ public final class Replication {
    * Makes watches rely on no node but the leaders of their keys. Call it before the first watch.
    */
   public void distrustRelays() {
-    hints.distrust();
+    subjects.hints.distrust();
   }
 
   public Records records() {
-    return records;
+    return subjects.records;
   }
 
   public Ledgers ledgers() {
-    return ledgers;
+    return subjects.ledgers;
   }
 
   /**
@@ -387,15 +373,15 @@ public final class Replication {
   }
 
   public ItemCollections collections() {
-    return collections;
+    return subjects.collections;
   }
 
   public SuspendedCollections suspended() {
-    return collections;
+    return subjects.collections;
   }
 
   public Backups backups() {
-    return backups;
+    return subjects.backups;
   }
 
   public Handover handover() {
@@ -440,7 +426,7 @@ public final class Replication {
     for (RaftGroup group : groups.all()) {
       leading += group.replica.isLeader() ? 1 : 0;
       broken += group.replica.isBroken() ? 1 : 0;
-      pending += group.service().map(RecordService::pending).orElse(0);
+      pending += group.leader().map(ArcLeader::pending).orElse(0);
     }
     return new ReplicationStats(
         groups.all().size(),
@@ -453,7 +439,7 @@ public final class Replication {
         node.counters.sent,
         node.counters.damaged,
         node.counters.recovered,
-        server.openSnapshots(),
+        subjects.backupServer.openSnapshots(),
         groups.restoring(),
         groups.criticalZones(),
         node.space(),
@@ -466,7 +452,7 @@ public final class Replication {
   }
 
   RaftGroup adopt(long arc, ArcMeta meta) {
-    RaftGroup group = new RaftGroup(node, transfers, arc, meta);
+    RaftGroup group = new RaftGroup(node, transfers, groups.subjects, arc, meta);
     groups.add(group);
     node.removedReplicas.opened(arc);
     return group;

@@ -1,8 +1,8 @@
 package io.kringle.replication.service;
 
 import io.kringle.common.access.GatewayCallers;
-import io.kringle.replication.messages.LedgerMessage;
-import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
+import io.kringle.replication.records.RecordMessage;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;

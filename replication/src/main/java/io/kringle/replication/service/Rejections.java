@@ -3,7 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Message;
 
 /** Converts failures to the one rejection message, and decides which of them are retried. */

@@ -87,7 +87,7 @@ public final class ServiceClient {
   /** Sends a request; a command for at most five minutes. {@code done} runs exactly once. */
   public <R extends Message> void call(
       Id collection, LeaderRequest<R> request, Duration timeout, Consumer<Result<R>> done) {
-    Call<R> call = new Call<>(collection, request);
+    PendingRequest<R> call = new PendingRequest<>(collection, request);
     call.send(timeout, call.releasing(done));
   }
 
@@ -122,7 +122,7 @@ public final class ServiceClient {
       Duration timeout,
       BooleanSupplier isWanted,
       Consumer<Result<R>> done) {
-    Call<R> call = new Call<>(collection, request);
+    PendingRequest<R> call = new PendingRequest<>(collection, request);
     call.isWanted = isWanted;
     call.repeat(timeout, Rejections::isOutage, call.releasing(done));
   }
@@ -133,7 +133,7 @@ public final class ServiceClient {
    */
   public <R extends Message> void callUntilOk(
       Id collection, LeaderRequest<R> request, Runnable done) {
-    new Call<>(collection, request)
+    new PendingRequest<>(collection, request)
         .repeat(
             TIMEOUT,
             failure -> failure.kind() != Failure.Kind.PERMISSION_DENIED,
@@ -166,7 +166,7 @@ public final class ServiceClient {
    */
   public <R extends Message> void await(
       Id collection, LeaderRequest<R> poll, Callbacks.Timed<R> caller, Runnable ended) {
-    Call<R> call = new Call<>(collection, poll);
+    PendingRequest<R> call = new PendingRequest<>(collection, poll);
     call.isWanted = caller::isWaiting;
     call.repeat(
         TIMEOUT,
@@ -192,7 +192,7 @@ public final class ServiceClient {
   /** Delivers a request. {@code done} receives the final result, unless the node stops first. */
   public <R extends Message> void deliver(
       Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
-    Call<R> call = new Call<>(collection, request);
+    PendingRequest<R> call = new PendingRequest<>(collection, request);
     deliveries.deliver(call.collection, request, call::send, call.releasing(done));
   }
 
@@ -218,7 +218,7 @@ public final class ServiceClient {
   }
 
   /** One request, with the same id in all of its attempts. */
-  private final class Call<R extends Message> {
+  private final class PendingRequest<R extends Message> {
     private final Id collection;
     private final LeaderRequest<R> request;
     private final Mode mode;
@@ -230,7 +230,7 @@ public final class ServiceClient {
     /** Whether the request is sent again after it was held, or by {@link #repeat}. */
     private BooleanSupplier isWanted = () -> true;
 
-    Call(Id anyKind, LeaderRequest<R> request) {
+    PendingRequest(Id anyKind, LeaderRequest<R> request) {
       this.collection = kind.collection(anyKind);
       this.request = request;
       mode = modes.apply(request);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Appended;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;

@@ -11,9 +11,10 @@ import io.kringle.replication.Edit.Settle.Step;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.messages.BackupMessage;
-import io.kringle.replication.messages.CutMessage;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.backup.BackupLeader;
+import io.kringle.replication.backup.BackupMessage;
+import io.kringle.replication.backup.CutMessage;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -233,7 +234,7 @@ final class BackupCutTest {
 
     assertThat(ring.cluster().leaders())
         .hasSize(2)
-        .noneMatch(arc -> arc.service().orElseThrow().pause.end(token));
+        .noneMatch(arc -> arc.leader().orElseThrow().duty(BackupLeader.class).pause.end(token));
   }
 
   @Test

@@ -4,7 +4,7 @@ import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService.Page;

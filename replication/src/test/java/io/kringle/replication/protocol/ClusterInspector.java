@@ -1,7 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecordChecksum;

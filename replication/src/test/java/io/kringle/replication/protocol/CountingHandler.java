@@ -5,7 +5,8 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -91,12 +92,12 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   private static Message answer(long number) {
-    return new LedgerMessage.Added(number, 0, 0);
+    return new DataReply.Added(number, 0, 0);
   }
 
   /** What it was told. */
   static long answered(Message answer) {
-    return ((LedgerMessage.Added) answer).sequence();
+    return ((DataReply.Added) answer).sequence();
   }
 
   private static String key(long request) {

@@ -8,15 +8,18 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
-import io.kringle.replication.internal.consensus.ArcClock;
-import io.kringle.replication.internal.machine.RecordMachine;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMachine;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
+import io.kringle.replication.raft.AppliedState;
+import io.kringle.replication.raft.ArcClock;
+import io.kringle.replication.raft.Effects;
+import io.kringle.replication.records.RecordMachine;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -26,7 +29,6 @@ import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -69,7 +71,7 @@ final class DeterministicApplyTest {
   private final class Replica {
     private final List<ArcStorage> storage = new ArrayList<>();
     private final List<ArcClock> clocks = new ArrayList<>();
-    private final RecordMachine machine;
+    private final AppliedState state;
 
     Replica() {
       Simulation simulation = new Simulation(1, message -> message);
@@ -80,36 +82,23 @@ final class DeterministicApplyTest {
             clocks.add(new ArcClock(world, 0));
             return new Deaf();
           });
-      machine = new RecordMachine(storage.get(0), codec, TombstoneWatermark.NONE);
+      state =
+          new AppliedState(
+              storage.get(0),
+              codec,
+              TombstoneWatermark.NONE,
+              List.of(applied -> new RecordMachine(applied, List.of()), LedgerMachine::new));
     }
 
     String apply(long index, Entry entry, Configuration configuration) {
-      String result = result(index, entry, configuration);
+      Effects effects = new Effects(bytes -> {});
+      assertThat(state.apply(index, entry, configuration.arc(), effects)).isTrue();
       clocks.get(0).advanceTo(entry.time());
       clocks.get(0).applied(entry.time());
       ArcStorage.Batch batch = storage.get(0).batch();
-      machine.drain(batch);
-      machine.ledgers.drain(new ArrayList<>(), new LinkedHashSet<>());
+      state.drain(batch, configuration.arc(), effects);
       storage.get(0).commit(batch, committed -> {});
-      return result + " " + machine.watermark() + " " + clocks.get(0).checkpoint();
-    }
-
-    private String result(long index, Entry entry, Configuration configuration) {
-      Arc arc = configuration.arc();
-      if (entry instanceof Entry.Put put) {
-        return machine.apply(index, put, configuration).orElseThrow().toString();
-      }
-      if (entry instanceof Entry.AddItems items) {
-        return machine.ledgers.apply(index, items, arc).orElseThrow().toString();
-      }
-      if (entry instanceof Entry.KeepItems keep) {
-        return machine.ledgers.apply(index, keep, arc).orElseThrow().toString();
-      }
-      if (entry instanceof Entry.Expire expire) {
-        return "" + machine.apply(index, expire, configuration);
-      }
-      machine.apply(index, (Entry.Collect) entry, configuration);
-      return "collected";
+      return effects.outcomes() + " " + state.watermark() + " " + clocks.get(0).checkpoint();
     }
 
     List<ArcStorage.StoredRecord> records() {

@@ -11,7 +11,7 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,6 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
-import io.kringle.replication.internal.hints.ChangeHistory;
-import io.kringle.replication.messages.Cell;
-import io.kringle.replication.messages.HintMessage;
-import io.kringle.replication.messages.WatchMessage;
+import io.kringle.replication.watches.Cell;
+import io.kringle.replication.watches.ChangeHistory;
+import io.kringle.replication.watches.HintMessage;
+import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -16,13 +16,13 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Transactions.Observation;
-import io.kringle.replication.Transactions.Turn;
+import io.kringle.replication.Transactions.TurnRequest;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,7 @@ final class IntentsTest {
     return node().replication.records().transactions();
   }
 
-  private Observation observe(String key, Optional<Turn> turn) {
+  private Observation observe(String key, Optional<TurnRequest> turn) {
     return value(
         node().<Observation>call(done -> transactions().read(key, turn, Cluster.TIMEOUT, done)));
   }
@@ -333,16 +333,17 @@ final class IntentsTest {
 
   @Test
   void turnDelaysWritesAndYoungerTransactionsUntilAnOlderOneTakesIt() {
-    observe("b", Optional.of(new Turn(1, 50, Turn.MAX_MILLIS, false)));
+    observe("b", Optional.of(new TurnRequest(1, 50, TurnRequest.MAX_MILLIS, false)));
     Cluster.Answer<WriteOutcome> write = cluster.node(1).write(put("b", "plain"), Cluster.TIMEOUT);
     Cluster.Answer<Observation> younger = new Cluster.Answer<>();
-    Optional<Turn> young = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS, false));
+    Optional<TurnRequest> young =
+        Optional.of(new TurnRequest(2, 90, TurnRequest.MAX_MILLIS, false));
     node().later(Duration.ZERO, () -> transactions().read("b", young, Cluster.TIMEOUT, younger));
     assertThat(value(prepare(ID, put("b", "new"), "a"))).isEqualTo(new WriteOutcome.Contended());
     cluster.run(Duration.ofMillis(100));
     assertThat(write.isReachable()).isFalse();
 
-    Observation older = observe("b", Optional.of(new Turn(3, 10, 1_000, false)));
+    Observation older = observe("b", Optional.of(new TurnRequest(3, 10, 1_000, false)));
 
     assertThat(older.record().value()).contains(Bytes.utf8("plain"));
     assertThat(younger.isReachable()).isFalse();
@@ -353,13 +354,16 @@ final class IntentsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void writeWaitsForOneTurnHoweverOftenItIsRenewedOrPassedOn(boolean isRenewed) {
-    Optional<Turn> first = Optional.of(new Turn(100, 0, Turn.MAX_MILLIS, false));
+    Optional<TurnRequest> first =
+        Optional.of(new TurnRequest(100, 0, TurnRequest.MAX_MILLIS, false));
     observe("b", first);
     Cluster.Answer<WriteOutcome> write = cluster.node(1).write(put("b", "plain"), Cluster.TIMEOUT);
 
     // The leader has returned the write by then, and its sender is about to retry.
     cluster.run(Duration.ofMillis(405));
-    observe("b", isRenewed ? first : Optional.of(new Turn(99, 0, Turn.MAX_MILLIS, false)));
+    observe(
+        "b",
+        isRenewed ? first : Optional.of(new TurnRequest(99, 0, TurnRequest.MAX_MILLIS, false)));
     cluster.run(MOMENT);
 
     assertThat(write.isReachable()).isTrue();
@@ -368,9 +372,9 @@ final class IntentsTest {
 
   @Test
   void overdueTransactionTakesTheTurnFromTheOldest() {
-    observe("b", Optional.of(new Turn(1, 0, Turn.MAX_MILLIS, false)));
+    observe("b", Optional.of(new TurnRequest(1, 0, TurnRequest.MAX_MILLIS, false)));
     Cluster.Answer<Observation> overdue = new Cluster.Answer<>();
-    Optional<Turn> turn = Optional.of(new Turn(2, 90, Turn.MAX_MILLIS, true));
+    Optional<TurnRequest> turn = Optional.of(new TurnRequest(2, 90, TurnRequest.MAX_MILLIS, true));
 
     node().later(Duration.ZERO, () -> transactions().read("b", turn, Cluster.TIMEOUT, overdue));
     cluster.run(MOMENT);
@@ -380,7 +384,7 @@ final class IntentsTest {
 
   @Test
   void highestTicketDoesNotUseUpTheTickets() {
-    observe("b", Optional.of(new Turn(1, Ranges.MAX_NUMBER, 1, false)));
+    observe("b", Optional.of(new TurnRequest(1, Ranges.MAX_NUMBER, 1, false)));
 
     assertThat(transactions().nextTicket()).isLessThan(transactions().nextTicket());
   }

@@ -11,13 +11,15 @@ import io.kringle.replication.LedgerName;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
-import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.ledgers.LedgerLeader;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.LedgerMessage;
-import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.records.RecordLeader;
+import io.kringle.replication.records.RecordMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import java.time.Duration;
@@ -107,13 +109,17 @@ final class InvalidWriteTest {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(large));
     List<ClientMessage.Reply> replies = new java.util.ArrayList<>();
 
-    RecordService service = leader.service().orElseThrow();
-    service.write(
-        Id.ofKey(write.key()), new RecordMessage.WriteRequest(OP, write, 0, 0), replies::add);
-    service.add(
-        new LedgerMessage.Add(
-            LedgerName.of("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),
-        replies::add);
+    ArcLeader service = leader.leader().orElseThrow();
+    service
+        .duty(RecordLeader.class)
+        .write(
+            Id.ofKey(write.key()), new RecordMessage.WriteRequest(OP, write, 0, 0), replies::add);
+    service
+        .duty(LedgerLeader.class)
+        .add(
+            new LedgerMessage.Add(
+                LedgerName.of("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),
+            replies::add);
 
     assertThat(replies).hasSize(2).allMatch(ClientMessage.NotLeader.class::isInstance);
     assertThat(leader.replica.log.last()).isEqualTo(last);

@@ -35,7 +35,7 @@ class LaterCallbackTest {
   private static final LedgerName LEDGER = LedgerName.of("ledger");
   private static final Bytes TOO_LARGE = Bytes.of(new byte[ReplicationConfig.MAX_RECORD_BYTES + 1]);
 
-  private interface Call {
+  private interface Operation {
     void make(Consumer<Result<?>> done);
   }
 
@@ -44,9 +44,9 @@ class LaterCallbackTest {
         key, new WriteCondition.Always(), Optional.of(value), Optional.empty(), Optional.empty());
   }
 
-  private static Map<String, Call> calls(Records records, Ledgers ledgers) {
+  private static Map<String, Operation> calls(Records records, Ledgers ledgers) {
     Bytes small = Bytes.utf8("small");
-    Map<String, Call> calls = new LinkedHashMap<>();
+    Map<String, Operation> calls = new LinkedHashMap<>();
     calls.put("read", done -> records.read("a", TIMEOUT, done::accept));
     calls.put("read nothing", done -> records.read("", TIMEOUT, done::accept));
     calls.put("readStale", done -> records.readStale("a", TIMEOUT, done::accept));
@@ -104,7 +104,7 @@ class LaterCallbackTest {
     node.put("a", large);
     node.<Ledgers.Appended>call(done -> ledgers.append(LEDGER, Bytes.utf8(large), TIMEOUT, done));
     node.get("a");
-    Call call = calls(node.replication.records(), ledgers).get(name);
+    Operation call = calls(node.replication.records(), ledgers).get(name);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     List<Boolean> successes = new ArrayList<>();
 

@@ -15,7 +15,7 @@ import io.kringle.replication.Ledgers.Page;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Id;

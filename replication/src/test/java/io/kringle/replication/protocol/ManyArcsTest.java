@@ -10,7 +10,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

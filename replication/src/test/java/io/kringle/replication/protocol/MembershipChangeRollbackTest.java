@@ -3,7 +3,7 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -6,26 +6,29 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.backup.BackupMessage;
+import io.kringle.replication.backup.CutMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
-import io.kringle.replication.messages.HintMessage;
-import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.replication.messages.WatchMessage;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.service.collections.CollectionMessage;
+import io.kringle.replication.transactions.TransactionMessage;
+import io.kringle.replication.watches.HintMessage;
+import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -55,6 +58,10 @@ final class MessagesTest {
   private static final List<Class<?>> OF_CLIENTS =
       List.of(
           ClientMessage.class,
+          BackupMessage.class,
+          CutMessage.class,
+          DataReply.class,
+          TransactionMessage.class,
           LedgerMessage.class,
           RecordMessage.class,
           CollectionMessage.class,

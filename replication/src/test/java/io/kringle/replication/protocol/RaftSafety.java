@@ -2,7 +2,7 @@ package io.kringle.replication.protocol;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;

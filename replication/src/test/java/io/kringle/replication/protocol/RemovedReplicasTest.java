@@ -3,8 +3,8 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ArcStatus;
-import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.ArcHealthCheck;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.ReplicationMessage;

@@ -15,7 +15,7 @@ import io.kringle.replication.LedgerName;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.spi.BackupService.Page;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;

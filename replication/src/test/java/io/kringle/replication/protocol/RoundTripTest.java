@@ -8,7 +8,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.ring.Id;

@@ -13,9 +13,10 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WritePressure;
-import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.internal.transfer.Transfers;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.arcs.Subjects;
+import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
@@ -471,7 +472,8 @@ final class SenderVerificationTest {
 
     ReplicationContext node = group.replica.node;
     RaftGroup read =
-        new RaftGroup(node, new Transfers(node.world, node.config.transfer()), 7, poisoned);
+        new RaftGroup(
+            node, new Transfers(node.world, node.config.transfer()), new Subjects(), 7, poisoned);
     read.election.campaignNow();
 
     assertThat(read.replica.term()).isEqualTo(LAST_OF_LINEAGE);

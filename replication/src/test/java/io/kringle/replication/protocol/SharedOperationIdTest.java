@@ -6,7 +6,7 @@ import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;

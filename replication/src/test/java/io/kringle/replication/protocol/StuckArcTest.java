@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
-import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

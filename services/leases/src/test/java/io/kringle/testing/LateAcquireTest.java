@@ -10,8 +10,8 @@ import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Queued;
 import io.kringle.leases.messages.LeaseMessage.Taken;
 import io.kringle.leases.messages.LeaseMessage.Withdraw;
+import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.node.NodeStack;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -31,7 +31,7 @@ final class LateAcquireTest {
   private static final String NAME = "a";
   private static final long ID = 7;
   private static final Id SHARD =
-      CollectionKind.LEASES.collection(
+      LeaseShards.KIND.collection(
           "leases/" + Math.floorMod(Id.ofKey(NAME).low(), LeaseFields.SHARDS));
 
   private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();

@@ -7,7 +7,6 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
@@ -15,6 +14,7 @@ import io.kringle.ring.Message;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.Ticket;
+import io.kringle.sagas.protocol.SagaClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +54,8 @@ final class SagaStepOrderTest {
       SimulatedRing<Kringle> ring, LeaderRequest<R> request) {
     List<Result<R>> results = new ArrayList<>();
     ServiceClient client =
-        RingInspector.stack(ring, 0).services().client(CollectionKind.SAGAS).orElseThrow();
-    Id collection = CollectionKind.SAGAS.collection("saga/trip");
+        RingInspector.stack(ring, 0).services().client(SagaClient.KIND).orElseThrow();
+    Id collection = SagaClient.KIND.collection("saga/trip");
     ring.member(0).instance().inStep(stack -> client.call(collection, request, results::add));
     ring.await(() -> !results.isEmpty(), Duration.ofMinutes(1));
     return results.get(0);

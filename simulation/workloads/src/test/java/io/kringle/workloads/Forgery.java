@@ -1,17 +1,18 @@
 package io.kringle.workloads;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.replication.messages.WatchMessage;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -109,10 +110,10 @@ public final class Forgery {
   /** An answer; if it says which numbers items have got, then others. */
   public static Bytes withSequence(Codec codec, Bytes body, LongUnaryOperator another) {
     Message answer = codec.decode(body.array());
-    if (answer instanceof RecordMessage.WriteAllReply all) {
+    if (answer instanceof DataReply.WriteAllReply all) {
       return Bytes.of(
           codec.encode(
-              new RecordMessage.WriteAllReply(
+              new DataReply.WriteAllReply(
                   all.each().stream().map(each -> withSequence(each, another)).toList())));
     }
     return answer instanceof ClientMessage.MutationReply alone
@@ -122,8 +123,8 @@ public final class Forgery {
 
   private static ClientMessage.MutationReply withSequence(
       ClientMessage.MutationReply reply, LongUnaryOperator another) {
-    return reply instanceof LedgerMessage.Added added
-        ? new LedgerMessage.Added(
+    return reply instanceof DataReply.Added added
+        ? new DataReply.Added(
             another.applyAsLong(added.sequence()), added.audience(), added.applied())
         : reply;
   }

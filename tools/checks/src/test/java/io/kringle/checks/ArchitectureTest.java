@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -22,16 +23,17 @@ import io.kringle.common.HeapShares;
 import io.kringle.node.fixture.NodeThatKnowsInternals;
 import io.kringle.node.fixture.NodeThatKnowsLogback;
 import io.kringle.node.fixture.OwnHeapBudget;
-import io.kringle.replication.internal.consensus.fixture.ConsensusThatKnowsADuty;
+import io.kringle.replication.raft.fixture.ConsensusThatKnowsADuty;
+import io.kringle.replication.requests.fixture.RequestsThatKnowSubjects;
 import io.kringle.ring.World;
 import io.kringle.ring.fixture.RingThatKnowsItsUsers;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Libraries, internals and shared resources stay where they belong, and cycles stay small. */
 final class ArchitectureTest {
@@ -101,12 +103,101 @@ final class ArchitectureTest {
   private static final ArchRule DUTIES_ARE_HANDED_TO_CONSENSUS =
       noClasses()
           .that()
-          .resideInAPackage("io.kringle.replication.internal.consensus..")
+          .resideInAPackage("io.kringle.replication.raft..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.kringle.replication.internal.leading..",
-              "io.kringle.replication.internal.group..");
+          .resideInAnyPackage("io.kringle.replication.arcs..", "io.kringle.replication.requests..");
+
+  /** The packages of replication that serve all kinds of data. */
+  private static final List<String> CORE = List.of("context", "raft", "arcs", "requests");
+
+  /** The packages of replication that each serve one. */
+  private static final List<String> SUBJECTS =
+      List.of("records", "transactions", "watches", "ledgers", "backup", "service");
+
+  /** The types of the subjects that lie outside their packages: their APIs and their formats. */
+  private static final String TYPES_OF_SUBJECTS =
+      "io[.]kringle[.]replication[.](Records|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
+          + "|messages[.](DataReply|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
+
+  private static final ArchRule THE_CORE_KNOWS_NO_SUBJECT =
+      noClasses()
+          .that()
+          .resideInAnyPackage(inReplication(CORE))
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(inReplication(SUBJECTS))
+                  .or(
+                      DescribedPredicate.describe(
+                          "belong to a subject",
+                          type -> type.getName().matches(TYPES_OF_SUBJECTS))));
+
+  /** Other modules send and receive the messages of subjects, and use nothing else of them. */
+  private static final ArchRule REPLICATION_KEEPS_ITS_INTERNALS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.kringle.replication..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "io[.]kringle[.]replication[.](?!messages|protocol|service[.][A-Z])[a-z.]+[.](?!\\w+Message\\b|BackupRows)[A-Z].*");
+
+  private static String[] inReplication(List<String> names) {
+    return names.stream()
+        .map(name -> "io.kringle.replication." + name + "..")
+        .toArray(String[]::new);
+  }
+
+  @Test
+  void raftArcsAndRequestsKnowNoSubject() {
+    THE_CORE_KNOWS_NO_SUBJECT.check(KRINGLE);
+  }
+
+  @Test
+  void everyPackageOfReplicationIsTheCoreOrASubjectOrJoinsThem() {
+    assertThat(KRINGLE.getPackage("io.kringle.replication").getSubpackages())
+        .extracting(JavaPackage::getRelativeName)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(CORE, SUBJECTS, List.of("messages", "protocol"))
+                .flatMap(List::stream)
+                .toList());
+  }
+
+  @Test
+  void replicationNamesNeitherCachesNorLeases() {
+    assertThat(namesOfFeatures(KRINGLE)).isEmpty();
+  }
+
+  /** A leader's own read lease is singular, and {@code dropCaches} frees the heap of any state. */
+  private static List<String> namesOfFeatures(JavaClasses classes) {
+    return classes.stream()
+        .filter(type -> type.getName().startsWith("io.kringle.replication."))
+        .flatMap(
+            type ->
+                Stream.concat(
+                    Stream.of(type.getSimpleName()),
+                    type.getMembers().stream().map(JavaMember::getName)))
+        .filter(
+            name -> name.matches(".*(caches|Caches|CACHES|Leases|(?<![a-zA-Z])(leases|LEASES)).*"))
+        .filter(name -> !name.contains("dropCaches"))
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  void detectsCoreThatKnowsSubjectsOrFeatures() {
+    JavaClasses broken = new ClassFileImporter().importClasses(RequestsThatKnowSubjects.class);
+
+    assertThat(
+            THE_CORE_KNOWS_NO_SUBJECT.evaluate(broken).getFailureReport().getDetails().toString())
+        .contains("RecordLeader", "Ledgers", "Entry$Put");
+    assertThat(namesOfFeatures(broken)).containsExactlyInAnyOrder("includesCaches", "leases");
+  }
+
+  @Test
+  void otherModulesUseNoInternalsOfReplication() {
+    REPLICATION_KEEPS_ITS_INTERNALS.check(KRINGLE);
+  }
 
   @Test
   void featuresReachCollectionsOnlyThroughTheServiceLayer() {
@@ -161,7 +252,7 @@ final class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"replication, internal", "pubsub, protocol.support", "tasks, protocol.support"})
+  @CsvSource({"pubsub, protocol.support", "tasks, protocol.support"})
   void internalsAreUsedInTheirOwnLayerOnly(String layer, String internal) {
     assertThat(KRINGLE.containPackage("io.kringle." + layer + "." + internal)).isTrue();
     internalsStayIn(layer).check(KRINGLE);
@@ -218,7 +309,7 @@ final class ArchitectureTest {
         .haveNameNotMatching(
             "io.kringle.tasks.protocol.partition.(PartitionState|ScheduleRunner)([$].*)?")
         .and()
-        .haveNameNotMatching("io.kringle.replication.internal.BackupClock")
+        .haveNameNotMatching("io.kringle.replication.backup.BackupClock")
         .and()
         .haveNameNotMatching("io.kringle.testing.SimulatedPlatform[$]VirtualClock")
         .should()
@@ -360,11 +451,11 @@ final class ArchitectureTest {
     assertThat(DUTIES_ARE_HANDED_TO_CONSENSUS.evaluate(broken).hasViolation()).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"replication", "pubsub"})
-  void detectsNodeThatUsesLayerInternals(String layer) {
+  @Test
+  void detectsNodeThatUsesLayerInternals() {
     JavaClasses broken = new ClassFileImporter().importClasses(NodeThatKnowsInternals.class);
 
-    assertThat(internalsStayIn(layer).evaluate(broken).hasViolation()).isTrue();
+    assertThat(internalsStayIn("pubsub").evaluate(broken).hasViolation()).isTrue();
+    assertThat(REPLICATION_KEEPS_ITS_INTERNALS.evaluate(broken).hasViolation()).isTrue();
   }
 }

@@ -50,7 +50,7 @@ final class LimitsDocTest {
           "KringleException",
           "QueueShares",
           "Recoveries",
-          "RestoreService",
+          "ArcRestore",
           "ServiceCalls",
           "SharedLimit",
           "Submission");

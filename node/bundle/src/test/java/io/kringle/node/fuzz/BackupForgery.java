@@ -2,8 +2,8 @@ package io.kringle.node.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.replication.messages.BackupMessage.Content;
-import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.Stored;

@@ -10,13 +10,13 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.common.Bytes;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
-import io.kringle.replication.CollectionKind;
-import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
-import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.TransactionMessage;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
+import io.kringle.replication.transactions.TransactionMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -54,7 +54,7 @@ final class FuzzedRing {
   private static final Pattern SUSPENDED = Pattern.compile("collection delete ([0-9a-f]{40})");
   private static final Workload VICTIM = new Workload("victim");
   private static final Id FIRST_CACHE_SHARD =
-      CollectionKind.CACHES.collection(Id.fromWords(1L << 55, 0, 0));
+      CacheLayout.KIND.collection(Id.fromWords(1L << 55, 0, 0));
 
   /** Far more than a busy second needs, and far less than a loop between nodes sends. */
   private static final int MAX_MESSAGES_PER_SECOND = 30_000;

@@ -6,7 +6,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
-import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;

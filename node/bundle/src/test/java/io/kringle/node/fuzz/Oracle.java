@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleStore;
 import io.kringle.StoreWrite;
 import io.kringle.WriteCondition;
-import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.backup.BackupRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

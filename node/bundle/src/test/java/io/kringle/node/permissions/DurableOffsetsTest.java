@@ -11,7 +11,7 @@ import io.kringle.common.Bytes;
 import io.kringle.node.permissions.GuardedRing.Liar;
 import io.kringle.pubsub.protocol.durable.DurableEntry;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.stored.OpId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheMessage;
+import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.node.permissions.GuardedRing.Sent;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.CollectionKind;
@@ -223,12 +226,12 @@ class PermissionMatrixTest {
           || other.equals(Partitions.collection(task.queue(), 1));
     }
     if (message instanceof BlobMessage.Report || message instanceof BlobMessage.Heartbeat) {
-      return CollectionKind.of(other).equals(CollectionKind.BLOBS);
+      return CollectionKind.of(other).equals(Shards.KIND);
     }
     if (message instanceof CacheMessage.Clear || message instanceof CacheMessage.Describe) {
-      return CollectionKind.of(other).equals(CollectionKind.CACHES);
+      return CollectionKind.of(other).equals(CacheLayout.KIND);
     }
-    return CollectionKind.of(other).equals(CollectionKind.LEASES)
+    return CollectionKind.of(other).equals(LeaseShards.KIND)
         && (message instanceof LeaseMessage.Renew
             || message instanceof LeaseMessage.Withdraw
             || message instanceof LeaseMessage.ListNames);

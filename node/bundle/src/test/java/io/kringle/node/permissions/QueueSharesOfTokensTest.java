@@ -8,18 +8,19 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.CollectionMessage.CollectionReply;
-import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
-import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.protocol.SagaClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +67,8 @@ final class QueueSharesOfTokensTest {
     CompletableFuture<Result<Message>> flood = greedy.send(new RecordMessage.WriteAll(writes));
     guarded.run(Duration.ofMillis(300));
 
-    assertThat(value(modest.ask(write(5_000)))).isInstanceOf(RecordMessage.WriteReply.class);
-    assertThat(((RecordMessage.WriteAllReply) value(guarded.get(flood))).each())
+    assertThat(value(modest.ask(write(5_000)))).isInstanceOf(DataReply.WriteReply.class);
+    assertThat(((DataReply.WriteAllReply) value(guarded.get(flood))).each())
         .filteredOn(ClientMessage.Busy.class::isInstance)
         .hasSize(4_096 / 8);
   }
@@ -104,7 +105,7 @@ final class QueueSharesOfTokensTest {
 
   private static CollectionRequest find(String name) {
     return new CollectionRequest(
-        CollectionKind.SAGAS.collection("saga/" + name),
+        SagaClient.KIND.collection("saga/" + name),
         GuardedRing.encode(new SagaMessage.FindSaga(name, "id")),
         true,
         Optional.empty());
@@ -117,7 +118,7 @@ final class QueueSharesOfTokensTest {
 
     assertThat(value(greedy.askThroughAMember(write(1))))
         .isInstanceOf(ClientMessage.NotLeader.class);
-    assertThat(value(greedy.ask(write(1)))).isInstanceOf(RecordMessage.WriteReply.class);
+    assertThat(value(greedy.ask(write(1)))).isInstanceOf(DataReply.WriteReply.class);
   }
 
   @Test

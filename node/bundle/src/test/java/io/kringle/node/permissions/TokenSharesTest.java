@@ -8,13 +8,22 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.Schedule;
+import io.kringle.blobs.messages.Shards;
+import io.kringle.caches.protocol.CacheLayout;
+import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.leases.protocol.LeaseShards;
+import io.kringle.pubsub.protocol.admin.TopicIndex;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.sagas.messages.SagaQueues;
+import io.kringle.sagas.protocol.SagaClient;
+import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.testing.RingInspector;
 import io.kringle.testing.SimulatedMisses;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,12 +54,12 @@ final class TokenSharesTest {
   private static final Grant MODEST = grant("modest");
 
   /** The kinds of collections that no caller can fill with stored data, and why. */
-  private static final Map<String, String> NOT_FLOODED =
+  private static final Map<CollectionKind, String> NOT_FLOODED =
       Map.of(
-          "CALLS", "takes memory only while a handler runs",
-          "SAGA_TASKS", "is filled through SAGAS",
-          "TOPIC_INDEX", "keeps nothing in memory",
-          "CACHES", "keeps entries on disk; TokenSharesHttpTest floods their names");
+          IdempotencyStore.KIND, "takes memory only while a handler runs",
+          SagaQueues.KIND, "is filled through sagas",
+          TopicIndex.KIND, "keeps nothing in memory",
+          CacheLayout.KIND, "keeps entries on disk; TokenSharesHttpTest floods their names");
 
   private final GuardedRing guarded =
       new GuardedRing(ring -> ring.set("topics.max-topics", "16").set("caches.budget", "1 MiB"));
@@ -57,14 +67,16 @@ final class TokenSharesTest {
   /** A way to take leader memory, with a new name each time. */
   enum Flood {
     DETACHED_LEASES(
-        "LEASES",
+        LeaseShards.KIND,
         "leases",
         (node, name) -> node.leases().acquireDetached(name, "h", HOUR, Duration.ZERO)),
-    POOLS("LEASES", "pools", (node, name) -> node.leases().pool(name).add("resource")),
+    POOLS(LeaseShards.KIND, "pools", (node, name) -> node.leases().pool(name).add("resource")),
     TASKS(
-        "TASKS", "queues", (node, name) -> node.tasks().queue(name, String.class).enqueue("task")),
+        Partitions.KIND,
+        "queues",
+        (node, name) -> node.tasks().queue(name, String.class).enqueue("task")),
     SCHEDULES(
-        "TASKS",
+        Partitions.KIND,
         "queues",
         (node, name) ->
             node.tasks()
@@ -72,22 +84,26 @@ final class TokenSharesTest {
                 .schedules()
                 .put("s", Schedule.every("1h"), "task")),
     SAGAS(
-        "SAGAS",
+        SagaClient.KIND,
         "sagas",
         (node, name) -> node.sagas().saga(name, String.class).start("id", "input")),
     BLOBS(
-        "BLOBS",
+        Shards.KIND,
         "blobs",
         (node, name) -> node.blobs().put(Path.of(name), BlobOptions.DEFAULT.name(name).copies(1)));
 
-    final String kind;
+    // Justification: a record of one number.
+    @SuppressWarnings("ImmutableEnumChecker")
+    final CollectionKind kind;
+
     final String routes;
 
     // Justification: the functions have no state.
     @SuppressWarnings("ImmutableEnumChecker")
     final BiFunction<Kringle, String, CompletionStage<?>> store;
 
-    Flood(String kind, String routes, BiFunction<Kringle, String, CompletionStage<?>> store) {
+    Flood(
+        CollectionKind kind, String routes, BiFunction<Kringle, String, CompletionStage<?>> store) {
       this.kind = kind;
       this.routes = routes;
       this.store = store;
@@ -106,9 +122,11 @@ final class TokenSharesTest {
 
   @Test
   void everyKindOfCollectionIsFlooded() {
+    ServiceHost services = RingInspector.stack(guarded.ring, 0).services();
     assertThat(
-            Arrays.stream(CollectionKind.class.getFields())
-                .map(Field::getName)
+            IntStream.range(0, 256)
+                .mapToObj(CollectionKind::new)
+                .filter(kind -> services.client(kind).isPresent())
                 .filter(kind -> !NOT_FLOODED.containsKey(kind)))
         .hasSameElementsAs(Arrays.stream(Flood.values()).map(flood -> flood.kind).toList());
   }

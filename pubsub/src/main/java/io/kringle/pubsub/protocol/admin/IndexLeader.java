@@ -11,7 +11,6 @@ import io.kringle.pubsub.messages.IndexMessage.IndexUpdated;
 import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.service.CollectionView;
@@ -38,7 +37,7 @@ record IndexLeader(ServiceContext context) implements ServiceState {
   private static final int FIRST_READ_BYTES = 2 << 10;
 
   static ReplicatedService<IndexLeader> start(ServiceHost host, ToIntFunction<GroupName> members) {
-    return ReplicatedService.of(CollectionKind.TOPIC_INDEX, IndexLeader::new)
+    return ReplicatedService.of(TopicIndex.KIND, IndexLeader::new)
         .idempotent(UpdateIndex.class, IndexLeader::update)
         .query(ReadIndex.class, IndexLeader::page)
         .query(IndexMessage.ReadConsumers.class, (leader, read) -> leader.page(consumers(read)))

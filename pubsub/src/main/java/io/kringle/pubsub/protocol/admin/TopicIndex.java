@@ -35,11 +35,14 @@ import java.util.function.ToIntFunction;
  * the names of topics that no longer exist.
  */
 public final class TopicIndex {
+  /** The names of topics and their consumers. */
+  public static final CollectionKind KIND = new CollectionKind(20);
+
   /** Keyed by name. */
-  public static final Id TOPICS = CollectionKind.TOPIC_INDEX.collection("topics");
+  public static final Id TOPICS = KIND.collection("topics");
 
   /** Keyed by the hash of the topic, then by kind and the hash of the name. */
-  public static final Id CONSUMERS = CollectionKind.TOPIC_INDEX.collection("topic consumers");
+  public static final Id CONSUMERS = KIND.collection("topic consumers");
 
   /** Beyond this, the oldest name is forgotten, and registered again at its next use. */
   private static final int MAX_REMEMBERED = 4_096;
@@ -57,7 +60,7 @@ public final class TopicIndex {
 
   /** Returns the collection next to a group's ledger, whose leader is the dispatcher. */
   public static Id collection(GroupName group) {
-    return CollectionKind.TOPIC_INDEX.collection(group.ledger());
+    return KIND.collection(group.ledger());
   }
 
   public static Id collection(IndexEntry entry) {

@@ -2,6 +2,7 @@ package io.kringle.replication.messages.stored;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Write;
@@ -42,6 +43,11 @@ public sealed interface Entry extends Message {
     return isDelete() || targetId().isPresent();
   }
 
+  /** Returns whether an arc with this entry is in use: it changes data, or begins a restore. */
+  default boolean isData() {
+    return changesRecords() || this instanceof MarkRestore;
+  }
+
   /** Returns whether the entry removes data. */
   default boolean isDelete() {
     return this instanceof Expire
@@ -51,6 +57,21 @@ public sealed interface Entry extends Message {
         || (this instanceof Put put
             && put.write().value().isEmpty()
             && (put.write().edit().isEmpty() || put.write().is(Edit.Prepare.class)));
+  }
+
+  /**
+   * Whether earlier entries must be stored and reported first: watchers must hear of a deletion
+   * before its tombstone goes.
+   */
+  default boolean startsBatch() {
+    return this instanceof Collect;
+  }
+
+  /** Returns the kind of the collection that the entry changes, if any. */
+  default Optional<CollectionKind> collectionKind() {
+    return this instanceof ChangeCollection change
+        ? Optional.of(CollectionKind.of(change.collection()))
+        : Optional.empty();
   }
 
   /** Returns the id of the single record, ledger or collection that the entry changes, if any. */

@@ -54,14 +54,17 @@ public final class StorageKeys {
         : Optional.empty();
   }
 
-  /** Whether a stored value is an item of the caches, which a ring can do without. */
-  public static boolean isOfCaches(Id id, String key) {
-    return key.startsWith(COLLECTION) && CollectionKind.of(id).equals(CollectionKind.CACHES);
+  /**
+   * Whether a stored value is an item of a {@linkplain CollectionKind#isDisposable disposable}
+   * collection.
+   */
+  public static boolean isDisposable(Id id, String key) {
+    return key.startsWith(COLLECTION) && CollectionKind.of(id).isDisposable();
   }
 
-  /** Returns the position after which a scan continues if it skips the items of the caches. */
-  public static ArcStorage.RecordKey skippingCaches(ArcStorage.RecordKey last) {
-    return isOfCaches(last.id(), last.key())
+  /** Returns the position after which a scan continues if it skips disposable items. */
+  public static ArcStorage.RecordKey skippingDisposable(ArcStorage.RecordKey last) {
+    return isDisposable(last.id(), last.key())
         ? new ArcStorage.RecordKey(last.id(), AFTER_COLLECTION)
         : last;
   }

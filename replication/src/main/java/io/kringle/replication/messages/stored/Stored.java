@@ -12,6 +12,11 @@ public sealed interface Stored extends Message
   /** Returns the log index of the last change; all entries up to it have taken effect. */
   long index();
 
+  /** Whether the sorted index of a node's keys lists the key of this value. */
+  default boolean isInKeyIndex() {
+    return false;
+  }
+
   /** An item of an item collection. */
   record CollectionItem(long index, Bytes value) implements Stored {}
 }

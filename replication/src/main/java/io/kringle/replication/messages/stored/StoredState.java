@@ -143,6 +143,7 @@ public record StoredState(
   }
 
   /** Whether the key index has the key, which a scan with alarms needs even without a value. */
+  @Override
   public boolean isInKeyIndex() {
     return isIndexed() || hasAlarm();
   }

@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
  * the shards is that of the ids.
  */
 public final class Shards {
+  /** The shards of the catalog. */
+  public static final CollectionKind KIND = new CollectionKind(30);
+
   private static final int BITS = 10;
 
   /** The number of shards. It determines where items are stored, and so must never change. */
@@ -33,7 +36,7 @@ public final class Shards {
 
   private static Id middle(int shard) {
     long high = (2L * shard + 1) << (Long.SIZE - BITS - 1);
-    return CollectionKind.BLOBS.collection(Id.fromWords(high, 0, 0));
+    return KIND.collection(Id.fromWords(high, 0, 0));
   }
 
   public static Id collection(int shard) {

@@ -26,7 +26,6 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcStatus;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.LeaderRequest;
@@ -95,7 +94,7 @@ final class CatalogServer {
     this.promptSelf = promptSelf;
     loader = node.services().newLoader();
     leaders =
-        ReplicatedService.of(CollectionKind.BLOBS, this::load)
+        ReplicatedService.of(Shards.KIND, this::load)
             .command(BlobMessage.BeginPut.class, this::begin)
             .longPoll(BlobMessage.AwaitCopies.class, CatalogLeader::awaitCopies)
             .command(BlobMessage.Publish.class, CatalogLeader::publish)

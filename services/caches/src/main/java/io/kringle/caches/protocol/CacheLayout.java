@@ -11,12 +11,14 @@ import java.util.stream.IntStream;
 
 /** Maps the keys of caches to shards and items, and charges the items against the budget. */
 public final class CacheLayout {
+  /** The number makes the entries {@linkplain CollectionKind#isDisposable disposable}. */
+  public static final CollectionKind KIND = new CollectionKind(40);
 
   /** The collection of each shard. They are evenly spaced, so an arc's share follows its length. */
   public static final List<Id> SHARDS =
       IntStream.range(0, CacheKey.SHARDS)
           .mapToObj(shard -> Id.fromWords(((long) shard << 56) | (1L << 55), 0, 0))
-          .map(CollectionKind.CACHES::collection)
+          .map(KIND::collection)
           .toList();
 
   public static final String ENTRIES = "e/";

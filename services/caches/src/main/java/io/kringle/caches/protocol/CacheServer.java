@@ -9,7 +9,6 @@ import io.kringle.common.Alarm;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.CollectionView.Found;
@@ -53,7 +52,7 @@ final class CacheServer {
     this.host = host;
     capacities = new Capacities(host, config);
     service =
-        ReplicatedService.of(CollectionKind.CACHES, context -> new Shard(context, this))
+        ReplicatedService.of(CacheLayout.KIND, context -> new Shard(context, this))
             .committedQuery(CacheMessage.Get.class, Shard::get)
             .command(CacheMessage.Put.class, Shard::put)
             .longPoll(CacheMessage.Acquire.class, Shard::acquire)

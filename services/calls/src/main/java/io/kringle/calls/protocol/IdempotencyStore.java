@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
 public final class IdempotencyStore implements Layer {
+  /** The stored responses of deduplicated calls, one collection per key. */
+  public static final CollectionKind KIND = new CollectionKind(2);
+
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   public static final int MAX_REPLY_BYTES = 256 * 1024;
 
@@ -31,7 +34,7 @@ public final class IdempotencyStore implements Layer {
   public IdempotencyStore(ServiceHost host) {
     world = host.world();
     client =
-        ReplicatedService.of(CollectionKind.CALLS, ResponseCollection::new)
+        ReplicatedService.of(KIND, ResponseCollection::new)
             .prefetch(ResponseCollection::prefetchState, ResponseCollection::prefetchAnswer)
             .longPoll(Begin.class, ResponseCollection::begin)
             .async(Heartbeat.class, (responses, beat, open) -> responses.begin(beat.begin(), open))

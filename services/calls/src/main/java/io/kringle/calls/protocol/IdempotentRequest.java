@@ -7,7 +7,6 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
@@ -49,7 +48,7 @@ final class IdempotentRequest {
       Consumer<Result<ServiceResponse>> done) {
     this.world = world;
     this.client = client;
-    this.collection = CollectionKind.CALLS.collection(key);
+    this.collection = IdempotencyStore.KIND.collection(key);
     this.begin =
         new IdempotencyMessage.Begin(
             Id.ofKey(name).toString(),

@@ -7,7 +7,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
-import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.protocol.ReplicationWireNumbers;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

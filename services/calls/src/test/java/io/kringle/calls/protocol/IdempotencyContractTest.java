@@ -6,7 +6,6 @@ import io.kringle.calls.messages.IdempotencyMessage.Response;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -18,7 +17,7 @@ final class IdempotencyContractTest extends ServiceContract<Verdict> {
 
   @Override
   protected Id collection() {
-    return CollectionKind.CALLS.collection("photo");
+    return IdempotencyStore.KIND.collection("photo");
   }
 
   @Override

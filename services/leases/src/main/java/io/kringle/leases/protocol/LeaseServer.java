@@ -7,7 +7,6 @@ import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -46,7 +45,7 @@ final class LeaseServer {
     this.onLocalGranted = onLocalGranted;
     service =
         ReplicatedService.of(
-                CollectionKind.LEASES, context -> new ShardLeader(context, recoveryDelay, this))
+                LeaseShards.KIND, context -> new ShardLeader(context, recoveryDelay, this))
             .command(LeaseMessage.Acquire.class, ShardLeader::acquire)
             .command(LeaseMessage.ReleaseDetached.class, ShardLeader::releaseDetached)
             .command(LeaseMessage.Revoke.class, ShardLeader::revoke)

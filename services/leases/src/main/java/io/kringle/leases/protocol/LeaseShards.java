@@ -12,11 +12,13 @@ import java.util.stream.IntStream;
  * one token counter, so a released lease leaves nothing behind.
  */
 public final class LeaseShards {
+  /** The number makes changes {@linkplain CollectionKind#isUrgent urgent}. */
+  public static final CollectionKind KIND = new CollectionKind(3);
 
   /** The collection of each shard. */
   static final List<Id> IDS =
       IntStream.range(0, LeaseFields.SHARDS)
-          .mapToObj(shard -> CollectionKind.LEASES.collection("leases/" + shard))
+          .mapToObj(shard -> KIND.collection("leases/" + shard))
           .toList();
 
   static final Duration TIMEOUT = Duration.ofSeconds(5);

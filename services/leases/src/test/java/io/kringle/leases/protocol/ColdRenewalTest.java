@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
@@ -38,7 +37,7 @@ final class ColdRenewalTest {
               IntStream.range(0, LeaseShards.IDS.size())
                   .mapToObj(shard -> new LeaseMessage.ShardTokens(shard, List.of(1L), List.of()))
                   .toList());
-      ServiceClient client = host.client(CollectionKind.LEASES).orElseThrow();
+      ServiceClient client = host.client(LeaseShards.KIND).orElseThrow();
       List<Result<LeaseMessage.Renewed>> results = new ArrayList<>();
 
       SimulatedMisses.inStep(ring, 0, services -> client.call(first, renew, results::add));

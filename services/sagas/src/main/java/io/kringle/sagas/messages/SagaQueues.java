@@ -1,10 +1,15 @@
 package io.kringle.sagas.messages;
 
+import io.kringle.replication.CollectionKind;
+
 /**
  * Names the internal task queues of sagas. Each handler has its own queue, so a node receives only
  * the steps that it defines, and a slow step occupies no slot of another.
  */
 public final class SagaQueues {
+  /** The partitions of these queues. */
+  public static final CollectionKind KIND = new CollectionKind(11);
+
   private SagaQueues() {}
 
   /** Returns the queue whose workers supply the steps of a saga that was started without them. */

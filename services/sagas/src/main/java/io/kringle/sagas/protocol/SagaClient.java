@@ -37,6 +37,8 @@ import java.util.stream.IntStream;
  * callback runs once, in a later step.
  */
 public final class SagaClient {
+  /** Sagas, one collection per name. */
+  public static final CollectionKind KIND = new CollectionKind(10);
 
   private final World world;
   private final ServiceClient client;
@@ -51,7 +53,7 @@ public final class SagaClient {
   }
 
   static Id collection(String name) {
-    return CollectionKind.SAGAS.collection("saga/" + name);
+    return KIND.collection("saga/" + name);
   }
 
   <R extends Message> void request(

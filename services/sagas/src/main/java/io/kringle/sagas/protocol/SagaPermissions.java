@@ -6,7 +6,6 @@ import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WORK;
 
 import io.kringle.common.access.Role;
-import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import io.kringle.sagas.messages.SagaMessage;
@@ -18,7 +17,7 @@ public final class SagaPermissions {
   private SagaPermissions() {}
 
   public static void declare(Schema schema) {
-    TaskPermissions.declareIsolated(schema, CollectionKind.SAGA_TASKS, SagaQueues::sagaOf);
+    TaskPermissions.declareIsolated(schema, SagaQueues.KIND, SagaQueues::sagaOf);
     schema
         .allowFromClients(SagaMessage.StartSaga.class, SagaPermissions::start)
         .allowFromClients(SagaMessage.SupplyPlan.class, plan -> require(plan.ticket().name(), WORK))

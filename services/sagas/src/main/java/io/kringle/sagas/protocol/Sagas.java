@@ -9,7 +9,6 @@ import io.kringle.common.access.Role;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.service.StoredItems;
@@ -62,13 +61,13 @@ public final class Sagas implements Layer {
     this.tasks =
         Tasks.isolated(
             node,
-            CollectionKind.SAGA_TASKS,
+            SagaQueues.KIND,
             "sagas",
             new TasksConfig(
                 queues.workerLease(), queues.retention(), RETAINED_TASKS, queues.backoff()));
     this.leaders =
         ReplicatedService.of(
-                CollectionKind.SAGAS,
+                SagaClient.KIND,
                 context -> new SagaLeader(context, tasks, config, this::count).resume())
             .prefetch(context -> SagaTable.prefetchIndex(context.items()), SagaLeader::prefetchSaga)
             .command(SagaMessage.StartSaga.class, SagaLeader::start)

@@ -1,19 +1,19 @@
 package io.kringle.sagas.runtime;
 
 import io.kringle.common.Bytes;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaAck;
+import io.kringle.sagas.protocol.SagaClient;
 import io.kringle.testing.ServiceContract;
 import java.util.List;
 
 class SagaServiceContractTest extends ServiceContract<SagaAck> {
   @Override
   protected Id collection() {
-    return CollectionKind.SAGAS.collection("saga/trip");
+    return SagaClient.KIND.collection("saga/trip");
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.kringle.common.settings.SettingsReader;
 import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.protocol.ReplicationWireNumbers;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;

@@ -3,7 +3,7 @@ package io.kringle.workloads.scale;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
-import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.service.collections.CollectionMessage;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.messages.RoutingMessage;

@@ -28,7 +28,7 @@ enum PlantedCacheBug {
       return new ForwardingCollections(collections) {
         @Override
         public Optional<Failure> change(Id shard, Change change, Consumer<Boolean> done) {
-          if (CollectionKind.of(shard).equals(CollectionKind.CACHES) && change.puts().isEmpty()) {
+          if (CollectionKind.of(shard).equals(CacheLayout.KIND) && change.puts().isEmpty()) {
             ArcStorage.Batch batch = storage.batch();
             storage.keys(
                 "kept/",

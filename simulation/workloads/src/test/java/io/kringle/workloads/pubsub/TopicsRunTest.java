@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.pubsub.messages.TreeMessage;
-import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

@@ -7,7 +7,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.ElectionMessage.VoteReply;
-import io.kringle.replication.messages.RecordMessage.KeyPage;
+import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

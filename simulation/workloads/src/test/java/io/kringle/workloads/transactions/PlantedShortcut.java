@@ -5,14 +5,15 @@ import io.kringle.replication.Transactions;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.RecordMessage.WriteAll;
-import io.kringle.replication.messages.RecordMessage.WriteAllReply;
-import io.kringle.replication.messages.RecordMessage.WriteRequest;
-import io.kringle.replication.messages.TransactionMessage.Validate;
-import io.kringle.replication.messages.TransactionMessage.Validated;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.records.RecordMessage.WriteAll;
+import io.kringle.replication.records.RecordMessage.WriteRequest;
+import io.kringle.replication.transactions.TransactionMessage.Validate;
+import io.kringle.replication.transactions.TransactionMessage.Validated;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.sim.WorldFilter;
@@ -86,7 +87,7 @@ enum PlantedShortcut {
             .ifPresentOrElse(
                 intent ->
                     request.answer(
-                        RecordMessage.ReadReply.of(
+                        DataReply.ReadReply.of(
                             request.stored(read.key()).orElseThrow().versioned(0))),
                 request::send);
       } else {
@@ -133,7 +134,7 @@ enum PlantedShortcut {
           && !prepare.others().isEmpty()
           && isSlow(prepare.transaction(), request)
           && waiting.add(request.client)) {
-        request.answer(new RecordMessage.WriteReply(new WriteOutcome.Written(1, false), 0));
+        request.answer(new DataReply.WriteReply(new WriteOutcome.Written(1, false), 0));
         request.after(
             DELAY,
             () -> {

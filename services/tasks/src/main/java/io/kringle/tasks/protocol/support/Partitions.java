@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  */
 public final class Partitions {
   /** The kind of the collections that hold tasks and schedules. The number is persisted. */
-  public static final CollectionKind KIND = CollectionKind.TASKS;
+  public static final CollectionKind KIND = new CollectionKind(1);
 
   private static final Pattern ID = Pattern.compile("(0|[1-9][0-9]?)-[0-7][0-9a-f]{28}");
 

@@ -1,0 +1,148 @@
+package io.kringle.replication.arcs;
+
+import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.context.MemberLiveness;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tracks how long an arc has had no established leader with a majority. An idle arc has no
+ * heartbeats, so this relies on the ring ({@link MemberLiveness}), and periodically probes the
+ * members that the ring does not monitor.
+ *
+ * <p>It only observes: nothing in the protocol depends on it.
+ */
+public final class Availability {
+  /** The probe timeout for a group member that is not a ring neighbour. */
+  private static final Duration SILENCE = Duration.ofSeconds(15);
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+
+  private final RaftGroup group;
+  private final Replica replica;
+  private final ReplicationContext node;
+  private boolean unavailable = true;
+  private long since;
+  private long probedAt;
+
+  private boolean reported;
+
+  Availability(RaftGroup group) {
+    this.group = group;
+    this.replica = group.replica;
+    this.node = replica.node;
+    this.since = node.world.now();
+    this.probedAt = since;
+  }
+
+  public void check() {
+    boolean served = isServed();
+    if (!served && !unavailable) {
+      since = node.world.now();
+    }
+    if (served && reported) {
+      reported = false;
+      node.world.report(replica.event("arc-available").with("after", seconds()));
+    }
+    unavailable = !served;
+    if (unavailable
+        && !reported
+        && !replica.isBroken()
+        && duration().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
+      reported = true;
+      List<Peer> there =
+          replica.configuration().voters().stream().filter(this::isReachable).toList();
+      node.world.report(
+          replica
+              .event("arc-unavailable")
+              .with("for", seconds())
+              .with("members", replica.configuration().voters())
+              .with("reached", there));
+    }
+  }
+
+  private Duration duration() {
+    return Duration.ofNanos(node.world.now() - since);
+  }
+
+  private String seconds() {
+    return duration().toSeconds() + "s";
+  }
+
+  /** Probes the members whose failure nothing else would reveal. */
+  public void probe() {
+    if (node.world.now() - probedAt < PROBE_INTERVAL.toNanos()) {
+      return;
+    }
+    probedAt = node.world.now();
+    Optional<Leadership> lead = group.leadership();
+    if (lead.isPresent()) {
+      replica.configuration().voters().stream()
+          .filter(voter -> !node.liveness.isWatched(voter) && node.liveness.isReachable(voter))
+          .forEach(lead.get()::probe);
+    } else if (replica.leader().filter(leader -> !node.liveness.isWatched(leader)).isPresent()) {
+      group.election.pingLeader();
+    }
+  }
+
+  /** Returns the outage, if any. A broken replica reports none, as it knows nothing. */
+  public Optional<UnavailableArc> report() {
+    check();
+    if (!unavailable || replica.isBroken()) {
+      return Optional.empty();
+    }
+    List<UnavailableArc.Member> members =
+        replica.configuration().voters().stream()
+            .map(voter -> new UnavailableArc.Member(voter, isReachable(voter), isBarred(voter)))
+            .toList();
+    return Optional.of(new UnavailableArc(replica.arc, replica.range(), duration(), members));
+  }
+
+  boolean isServed() {
+    return isLed() && countReachable() >= replica.configuration().majority();
+  }
+
+  /**
+   * Whether a leader has committed an entry of its own term, and so can serve. A replica that is
+   * installing a snapshot has no entries that could show that.
+   */
+  boolean isLed() {
+    Optional<Leadership> lead = group.leadership();
+    if (lead.isPresent()) {
+      return lead.get().isSettled();
+    }
+    return replica.leader().filter(this::isReachable).isPresent()
+        && (replica.isInstalling() || replica.log.termAt(replica.commit()) == replica.term());
+  }
+
+  /** Counts the voters that are reachable and may vote. */
+  long countReachable() {
+    return replica.configuration().voters().stream()
+        .filter(voter -> isReachable(voter) && !isBarred(voter))
+        .count();
+  }
+
+  /** Whether a voter may not vote, because its disk has lost writes. */
+  boolean isBarred(Peer voter) {
+    return node.doubtedMembers.isBarred(voter, replica.configuration());
+  }
+
+  /** Whether a member is reachable. If the ring does not monitor it, the leader knows best. */
+  boolean isReachable(Peer member) {
+    if (node.liveness.isWatched(member)) {
+      return true;
+    }
+    long now = node.world.now();
+    return node.liveness.isReachable(member)
+        && group
+            .leadership()
+            .flatMap(lead -> lead.progress(member))
+            .filter(progress -> now - progress.heardAt() > SILENCE.toNanos())
+            .isEmpty();
+  }
+}

@@ -1,0 +1,151 @@
+package io.kringle.replication.arcs;
+
+import io.kringle.common.Timer;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.DiskIntegrity;
+import io.kringle.replication.messages.DiskMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Asks other nodes about this node's disk until they reply, and counts their replies for {@link
+ * DiskCheck}. The witnesses are the voters of this node's groups, and while in doubt also their
+ * leaders. Counting the voters of a group queries all new ones concurrently.
+ */
+final class DiskWitnesses {
+  private static final long MIN_RETRY_MILLIS = 300;
+  private static final long MAX_RETRY_MILLIS = 2_000;
+
+  private final ReplicationContext node;
+  private final Supplier<DiskMessage> notice;
+  private final Runnable retry;
+
+  /** Each incarnation counts separately, as groups may have different ones. */
+  private final Map<Incarnation, Witness> witnesses = new LinkedHashMap<>();
+
+  private Timer timer = Timer.NONE;
+  private long timeout = MIN_RETRY_MILLIS;
+
+  record Incarnation(Id id, long incarnation) {
+    static Incarnation of(Peer peer) {
+      return new Incarnation(peer.id(), peer.incarnation());
+    }
+  }
+
+  /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
+  private record Witness(
+      Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
+    boolean hasReplied() {
+      return answer.isPresent();
+    }
+
+    boolean is(DiskIntegrity integrity) {
+      return answer.filter(integrity::equals).isPresent();
+    }
+  }
+
+  /** {@code retry} runs some time after a query, and must call {@link #beginRound}. */
+  DiskWitnesses(ReplicationContext node, Supplier<DiskMessage> notice, Runnable retry) {
+    this.node = node;
+    this.notice = notice;
+    this.retry = retry;
+  }
+
+  /** Starts a round of queries, with only the witnesses that still matter. */
+  void beginRound(Predicate<Peer> matters) {
+    timer.cancel();
+    timer = Timer.NONE;
+    witnesses.values().removeIf(each -> !matters.test(each.peer()));
+  }
+
+  void stop() {
+    timer.cancel();
+  }
+
+  /** Queries a peer, unless it is a witness already. */
+  void add(Peer peer) {
+    Witness witness = new Witness(peer, node.world.now(), Optional.empty(), List.of());
+    if (witnesses.putIfAbsent(Incarnation.of(peer), witness) == null) {
+      query(witness);
+    }
+  }
+
+  void queryAll(boolean evenIfReplied) {
+    witnesses.values().stream()
+        .filter(each -> evenIfReplied || !each.hasReplied())
+        .forEach(this::query);
+  }
+
+  /** Asks a peer that has just restarted again, unless it has replied. */
+  void queryAgain(Peer peer) {
+    Witness witness = witnesses.get(Incarnation.of(peer));
+    if (witness != null && !witness.hasReplied()) {
+      query(witness);
+    }
+  }
+
+  private void query(Witness witness) {
+    node.transmit(witness.peer(), notice.get());
+    if (timer == Timer.NONE) {
+      timer = node.world.after(Duration.ofMillis(timeout), retry);
+      timeout = Math.min(MAX_RETRY_MILLIS, 2 * timeout);
+    }
+  }
+
+  /** Records a reply; returns whether its sender is a witness. */
+  boolean replied(Peer from, DiskMessage.RestartReply reply) {
+    witnesses.computeIfPresent(
+        Incarnation.of(from),
+        (name, old) ->
+            new Witness(old.peer(), old.sentAt(), Optional.of(reply.disk()), reply.sparing()));
+    return witnesses.containsKey(Incarnation.of(from));
+  }
+
+  private Stream<Witness> others(Configuration group) {
+    List<Peer> others = group.voters().stream().filter(voter -> !node.isSelf(voter)).toList();
+    others.forEach(this::add);
+    return others.stream().map(Incarnation::of).map(witnesses::get);
+  }
+
+  /** Whether a majority has replied, and the rest have had this long. */
+  boolean isHeard(Configuration group, Duration patience) {
+    long askedBy = node.world.now() - patience.toNanos();
+    return hasMajority(group)
+        && others(group).allMatch(each -> each.hasReplied() || each.sentAt() <= askedBy);
+  }
+
+  boolean haveAllReplied(Configuration group) {
+    return others(group).allMatch(Witness::hasReplied);
+  }
+
+  boolean hasMajority(Configuration group) {
+    int own = group.votes(node.self()) ? 1 : 0;
+    return others(group).filter(Witness::hasReplied).count() + own >= group.majority();
+  }
+
+  /** Whether the other voters with intact disks are a majority. */
+  boolean areSound(Configuration group) {
+    return others(group).filter(each -> each.is(DiskIntegrity.SOUND)).count() >= group.majority();
+  }
+
+  /** Whether the other voters that are not known to be in doubt are a majority. */
+  boolean mayBeSound(Configuration group) {
+    return others(group).filter(each -> !each.is(DiskIntegrity.DOUBTED)).count()
+        >= group.majority();
+  }
+
+  /** Whether the leader of an arc has an intact disk, and can spare this node. */
+  boolean canSpare(long arc) {
+    return witnesses.values().stream()
+        .anyMatch(each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(arc));
+  }
+}

@@ -1,0 +1,407 @@
+package io.kringle.replication.arcs;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.MembershipChanger;
+import io.kringle.replication.arcs.transfer.Audit;
+import io.kringle.replication.arcs.transfer.Repair;
+import io.kringle.replication.arcs.transfer.SnapshotReceiver;
+import io.kringle.replication.arcs.transfer.SnapshotSender;
+import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.context.Prefetch;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.RepairMessage;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.PastMerge;
+import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.raft.Effects;
+import io.kringle.replication.raft.Election;
+import io.kringle.replication.raft.Follower;
+import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.LogApplier;
+import io.kringle.replication.raft.MessageDispatcher;
+import io.kringle.replication.raft.RecordConsistency;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.RoleTransitions;
+import io.kringle.replication.raft.SkippedArc;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The Raft server of one arc on this node (Ongaro, Ousterhout 2014). It connects the state ({@link
+ * Replica}), the roles ({@link Follower}, {@link Election}, {@link Leadership}), the {@link
+ * LogApplier} and the {@link ArcLeader}, and switches between the roles.
+ *
+ * <p>Invariant: nothing is promised to another node before it is durable.
+ */
+public final class RaftGroup implements RoleTransitions {
+  /** Registers the replicas that a Raft group creates. */
+  public interface Adoption {
+    /** Registers a replica whose metadata is stored, or about to be. */
+    RaftGroup adopt(long arc, ArcMeta meta);
+  }
+
+  public final Replica replica;
+  public final Election election;
+  public final RecordConsistency consistency;
+  public final Availability availability;
+  final RecordTally tally;
+  public final MessageDispatcher inbox = new MessageDispatcher();
+  public final AbsenceNotices absenceNotices;
+  private final ReplicationContext node;
+  private final Transfers transfers;
+  private final Subjects subjects;
+  final LogApplier applier;
+  private final Repair repair;
+  private final Audit audit;
+  final Follower follower;
+  private final SnapshotReceiver receiver;
+  private Optional<Term> term = Optional.empty();
+
+  /** The state of this node while it leads. */
+  private record Term(Leadership leadership, ArcLeader leader) {}
+
+  public RaftGroup(
+      ReplicationContext node, Transfers transfers, Subjects subjects, long arc, ArcMeta meta) {
+    this.subjects = subjects;
+    this.node = node;
+    this.transfers = transfers;
+    this.replica = new Replica(node, arc, meta, new StorageEvents(), subjects.machines);
+    this.applier = new LogApplier(replica, new AppliedEvents());
+    this.consistency = new RecordConsistency(replica);
+    this.election = new Election(replica, this);
+    this.repair = new Repair(replica, applier, consistency, election);
+    this.audit = new Audit(replica, consistency, this::audited);
+    this.follower = new Follower(replica, this, applier, consistency);
+    this.receiver = new SnapshotReceiver(replica, follower, applier, consistency, repair);
+    this.availability = new Availability(this);
+    this.tally = new RecordTally(node.world, new Prefetch(node.storage), node.storage::count);
+    this.absenceNotices = new AbsenceNotices(this);
+    listen();
+  }
+
+  private void listen() {
+    election.listen(inbox);
+    follower.listen(inbox);
+    receiver.listen(inbox);
+    repair.listen(inbox);
+    absenceNotices.listen(inbox);
+    inbox.on(LogMessage.AppendReply.class, this::onReply);
+    inbox.on(SnapshotMessage.SnapshotStatus.class, this::onReply);
+    inbox.on(
+        RepairMessage.AuditReport.class,
+        (from, audited) -> audited(from, audited.round(), audited.digests()));
+    inbox.on(
+        MemberMessage.StaleCheck.class,
+        (from, check) -> replica.notifyRemoved(from, check.generation()));
+    inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
+    inbox.on(
+        MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
+  }
+
+  public void recover() {
+    replica.recover();
+    consistency.lost();
+  }
+
+  /** Returns the leadership, while this node leads. */
+  public Optional<Leadership> leadership() {
+    return term.map(Term::leadership);
+  }
+
+  /** Returns the leader that serves requests, while this node leads. */
+  public Optional<ArcLeader> leader() {
+    return term.map(Term::leader);
+  }
+
+  // Messages.
+
+  private void onReply(Peer from, LogMessage.AppendReply reply) {
+    observeTerm(reply);
+    leadership().ifPresent(lead -> lead.appended(from, reply));
+  }
+
+  private void onReply(Peer from, SnapshotMessage.SnapshotStatus reply) {
+    observeTerm(reply);
+    leadership().ifPresent(lead -> lead.received(from, reply));
+  }
+
+  private void observeTerm(ReplicationMessage reply) {
+    if (reply.term() > replica.term()) {
+      follow(reply.term(), Optional.empty());
+    }
+  }
+
+  private void audited(Peer from, long round, List<Long> digests) {
+    leader().ifPresent(leader -> leader.auditor().onDigests(from, round, digests));
+  }
+
+  private void removed(MemberMessage.Removed removed) {
+    if (removed.generation() >= replica.generation()) {
+      removed
+          .merge()
+          .ifPresentOrElse(
+              merge -> node.replicas.merged(merge, replica.arc, removed.splits()),
+              () -> discard(removed.splits(), removed.generation()));
+    }
+  }
+
+  // Roles.
+
+  @Override
+  public void follow(long raftTerm, Optional<Peer> leader) {
+    if (raftTerm > replica.term()) {
+      replica.enterTerm(raftTerm);
+      follower.forgetTerm();
+    }
+    boolean another = !replica.leader().equals(leader);
+    replica.follow(leader);
+    endTerm();
+    election.followed();
+    if (another) {
+      leader.ifPresent(absenceNotices::informLeader);
+    }
+  }
+
+  @Override
+  public void beginTerm() {
+    replica.enterTerm(replica.term() + 1);
+    replica.voteFor(node.self());
+    replica.follow(Optional.empty());
+    follower.forgetTerm();
+  }
+
+  @Override
+  public void lead(boolean rollsBack) {
+    replica.follow(Optional.of(node.self()));
+    for (long index = replica.commit() + 1; index <= replica.log.last(); index++) {
+      replica.clock.advanceTo(replica.log.entry(index).time());
+    }
+    node.counters.elections++;
+    Leadership leadership =
+        new Leadership(
+            replica,
+            this,
+            applier,
+            consistency,
+            member -> new SnapshotSender(replica, applier, transfers, member),
+            lead -> new MembershipChanger(replica, lead));
+    ArcLeader leader = new ArcLeader(replica, leadership, subjects.duties);
+    term = Optional.of(new Term(leadership, leader));
+    leadership.begin();
+    leader.begin();
+    if (rollsBack) {
+      leadership.rollBack();
+    }
+  }
+
+  @Override
+  public void sendHeartbeat(Peer member) {
+    leadership().ifPresent(lead -> lead.sendHeartbeat(member));
+  }
+
+  private void endTerm() {
+    Optional<Term> ended = term;
+    term = Optional.empty();
+    ended.ifPresent(
+        each -> {
+          each.leadership().end();
+          each.leader().end();
+        });
+  }
+
+  // Events.
+
+  /** Releases log entries, tombstones and expired data early if space is low. */
+  void reclaimSpace() {
+    applier.trimLog(leadership().map(lead -> lead.members));
+    leader().ifPresent(ArcLeader::reclaimSpace);
+  }
+
+  private final class StorageEvents implements Replica.Owner {
+    @Override
+    public void saved() {
+      follower.saved();
+      leadership().ifPresent(Leadership::advance);
+    }
+
+    @Override
+    public void loaded() {
+      follower.loaded();
+      leadership().ifPresent(Leadership::loaded);
+    }
+
+    @Override
+    public void turnEnded() {
+      leadership().ifPresent(Leadership::turnEnded);
+    }
+
+    /** The last message of a broken replica says that it does not lead. */
+    @Override
+    public void failed() {
+      boolean led = replica.isLeader();
+      quit();
+      if (led) {
+        election.announceNotLeading();
+      }
+    }
+
+    @Override
+    public void damaged(Arc part) {
+      repair.begin(part);
+    }
+  }
+
+  private final class AppliedEvents implements LogApplier.Listener {
+    @Override
+    public void applied(Effects effects) {
+      leader().ifPresent(leader -> leader.applied(effects));
+    }
+
+    @Override
+    public void auditBegun(Entry.Audit entry) {
+      audit.begin(entry);
+    }
+
+    @Override
+    public void membersChanged(Configuration before) {
+      leadership().ifPresent(lead -> lead.membersChanged(before));
+    }
+
+    @Override
+    public void removed() {
+      destroy(List.of(), replica.configurations.applied().generation());
+    }
+
+    @Override
+    public void split(long number, ArcMeta half) {
+      if (replica.isLeader()) {
+        node.world.report(
+            replica
+                .event("arc-split")
+                .with("at", half.configuration().arc().from())
+                .with("other", "%016x".formatted(number)));
+        leadership().ifPresent(Leadership::broadcastCommit);
+        // The other half has its own election, which another member may win.
+        node.world.after(Duration.ZERO, node::leadershipChanged);
+      }
+      node.replicas.begin(number, half, replica.isLeader());
+    }
+
+    @Override
+    public void merged(long index, Entry.CommitMerge entry, Configuration before) {
+      leadership().ifPresent(Leadership::broadcastCommit);
+      node.replicas.merge(PastMerge.by(replica.arc, index, entry, before), entry);
+    }
+
+    @Override
+    public long needed(long inherited) {
+      return leadership().map(lead -> lead.needed(inherited)).orElse(inherited);
+    }
+  }
+
+  // Removal.
+
+  /** Steps down and applies the whole log, which an operator has declared committed. */
+  void applyAll() {
+    follow(replica.term(), Optional.empty());
+    applier.commitTo(replica.log.last());
+  }
+
+  /** Stops taking part, but leaves the records for another replica of the arc. */
+  void retire() {
+    replica.retire();
+    quit();
+  }
+
+  private void quit() {
+    replica.follow(Optional.empty());
+    repair.end();
+    audit.end();
+    election.stop();
+    endTerm();
+  }
+
+  /**
+   * Removes the replica, except for skipped halves that include this node.
+   *
+   * @param generation of a committed configuration that excludes this node
+   */
+  void discard(List<PastSplit> passed, long generation) {
+    applier.applyKnown(passed);
+    if (!replica.isRetired()) {
+      destroy(passed, generation);
+    }
+  }
+
+  /**
+   * Removes the replica of a range that was declared empty, and keeps its data. The end of the log
+   * may have acknowledged writes, so it is applied as far as it leaves the arc as it is.
+   */
+  void setAside(long generation) {
+    follow(replica.term(), Optional.empty());
+    long last = replica.commit();
+    while (last < replica.log.last() && !replica.log.entry(last + 1).isChange()) {
+      last++;
+    }
+    if (!replica.isInstalling()) {
+      applier.commitTo(last);
+    }
+    if (!replica.isRetired()) {
+      destroy(List.of(), generation, batch -> node.replicas.setAside(replica.arc, batch));
+    }
+  }
+
+  private void destroy(List<PastSplit> passed, long generation) {
+    destroy(passed, generation, batch -> node.keyIndex.removeRecords(batch, replica.range()));
+  }
+
+  private void destroy(
+      List<PastSplit> passed, long generation, Consumer<ArcStorage.Batch> disposeOfRecords) {
+    retire();
+    node.world.report(replica.event("replica-removed").with("generation", generation));
+    ArcStorage.Batch batch = node.storage.batch();
+    node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
+    replica.log.erase(batch);
+    disposeOfRecords.accept(batch);
+    List<SkippedArc> missed = SkippedArc.of(replica, passed);
+    missed.forEach(half -> half.store(node, batch));
+    node.storage.commit(batch, result -> {});
+    node.replicas.forget(replica.arc);
+    missed.forEach(half -> half.begin(node, false));
+  }
+
+  public void checkInvariants() {
+    replica.checkInvariants();
+    if (replica.isLeader() != term.isPresent()) {
+      throw new IllegalStateException(
+          this
+              + " has inconsistent state: a replica must hold leader state if and only if it is the"
+              + " Raft leader");
+    }
+  }
+
+  /**
+   * Whether the replica has records, or an unapplied entry that may write one. The entries that a
+   * leader appends by itself do not count, so the result for an unused arc is stable.
+   */
+  public boolean holdsData() {
+    return !replica.node.storage.scan(replica.range(), Optional.empty(), 1).isEmpty()
+        || replica.unapplied().anyMatch(Entry::isData);
+  }
+
+  @Override
+  public String toString() {
+    return replica.toString();
+  }
+}

@@ -1,0 +1,200 @@
+package io.kringle.replication.arcs;
+
+import io.kringle.RecoveryConsent;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.io.Logs;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Recovery;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.RecoveryMessage;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * Forces an arc back into service after it has permanently lost its Raft majority. One replica
+ * continues alone, and shuts the others out ({@link RecoveryFence}). First it surveys all nodes
+ * that may have more of the arc. One survey runs at a time.
+ */
+public final class Recoveries {
+  private static final Logger LOG = Logs.get(Recoveries.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(700);
+  private static final int MAX_ATTEMPTS = 3;
+
+  private final ReplicationContext node;
+  private final Map<Long, RaftGroup> groups;
+  private final RaftGroup.Adoption adoption;
+  private Optional<Survey> inFlight = Optional.empty();
+
+  private record Survey(
+      long number,
+      RaftGroup group,
+      RecoveryConsent consent,
+      Consumer<Result<Recovery>> done,
+      Map<Id, RecoverySurvey.Response> answers) {}
+
+  public Recoveries(
+      ReplicationContext node, Map<Long, RaftGroup> groups, RaftGroup.Adoption adoption) {
+    this.node = node;
+    this.groups = groups;
+    this.adoption = adoption;
+  }
+
+  public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
+    RaftGroup group = groups.get(arc);
+    if (group == null) {
+      done.accept(
+          Result.failed(
+              Failure.Kind.INVALID, "this node has no replica of arc %016x".formatted(arc)));
+    } else if (inFlight.isPresent()) {
+      done.accept(
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "this node is already recovering an arc (key range); retry later"));
+    } else {
+      Survey survey =
+          new Survey(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
+      inFlight = Optional.of(survey);
+      send(survey, 1);
+    }
+  }
+
+  /** Surveys the members and all neighbours: the group may have moved on without this replica. */
+  private void send(Survey survey, int time) {
+    Replica replica = survey.group().replica;
+    List<Peer> silent =
+        RecoverySurvey.recipients(survey.group()).stream()
+            .filter(peer -> !survey.answers().containsKey(peer.id()))
+            .toList();
+    if (silent.isEmpty() || time > MAX_ATTEMPTS) {
+      inFlight = Optional.empty();
+      decide(survey);
+      return;
+    }
+    Arc range = replica.range();
+    node.sendToOthers(
+        silent,
+        new RecoveryMessage.Survey(
+            replica.arc,
+            replica.generation(),
+            replica.term(),
+            survey.number(),
+            range.from(),
+            range.to()));
+    node.world.after(RETRY_INTERVAL, () -> send(survey, time + 1));
+  }
+
+  /** Handles a survey, or a reply to one. */
+  public void received(Peer from, RecoveryMessage message) {
+    if (message instanceof RecoveryMessage.Survey survey) {
+      onSurvey(from, survey);
+    } else if (message instanceof RecoveryMessage.SurveyReply reply) {
+      RecoverySurvey.Response answer = new RecoverySurvey.Response(from, reply.replicas());
+      inFlight
+          .filter(survey -> survey.number() == reply.number())
+          .ifPresent(survey -> survey.answers().put(from.id(), answer));
+    }
+  }
+
+  private void onSurvey(Peer from, RecoveryMessage.Survey survey) {
+    Arc range = new Arc(survey.from(), survey.to());
+    List<RecoveryMessage.ReplicaInfo> holdings =
+        groups.values().stream()
+            .filter(group -> group.replica.range().overlaps(range))
+            .map(RecoverySurvey::replicaInfo)
+            .toList();
+    node.send(
+        from,
+        new RecoveryMessage.SurveyReply(
+            survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
+  }
+
+  private void decide(Survey survey) {
+    RaftGroup group = survey.group();
+    if (groups.get(group.replica.arc) != group) {
+      String reason =
+          "the recovery was abandoned, because this node's replica of the arc was removed in the"
+              + " meantime";
+      survey.done().accept(Result.failed(Failure.Kind.UNAVAILABLE, reason));
+      return;
+    }
+    Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
+    boolean isEnough =
+        survey.consent() == RecoveryConsent.LOSE_RECORDS
+            || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.complete());
+    if (isEnough && found.obstacles().isEmpty()) {
+      forceRecovery(group, found, survey.done());
+    } else {
+      survey.done().accept(Result.ok(found));
+    }
+  }
+
+  /** Treats the whole log as committed: no majority is left that could decide otherwise. */
+  private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
+    Replica replica = group.replica;
+    LOG.warn(
+        "Recovering {} from this replica alone, because the majority is lost. Its Raft log ends at"
+            + " entry {} of term {}; later writes that only other replicas had are lost. Previous"
+            + " members: {}",
+        group,
+        found.lastIndex(),
+        found.lastTerm(),
+        replica.configuration());
+    group.applyAll();
+    if (!replica.isAlive() || replica.applied() < replica.log.last()) {
+      done.accept(
+          Result.failed(
+              Failure.Kind.UNAVAILABLE,
+              "cannot recover the arc (key range) on this node, because its replica could not apply"
+                  + " the rest of its Raft log; try the recovery on another node that has a"
+                  + " replica"));
+      return;
+    }
+    Configuration alone =
+        replica.configuration().recovered(replica.arc, node.self(), node.world.random());
+    replace(
+        group,
+        replica.meta().recovered(alone),
+        result -> done.accept(result.map(stored -> found.asRecovered())));
+    node.counters.recovered++;
+    node.world.report(
+        replica
+            .event("arc-recovered")
+            .with("index", found.lastIndex())
+            .with("term", found.lastTerm()));
+  }
+
+  /** Replaces a replica with a new one of the same arc, and keeps the records. */
+  private void replace(RaftGroup group, ArcMeta meta, Consumer<Result<Void>> done) {
+    long arc = group.replica.arc;
+    group.retire();
+    node.dataReplaced(meta.configuration().arc());
+    ArcStorage.Batch batch = node.storage.batch();
+    group.replica.log.erase(batch);
+    batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
+    node.replicas.forget(arc);
+    RaftGroup other = adoption.adopt(arc, meta);
+    node.storage.commit(
+        batch,
+        result -> {
+          other.replica.checked(result);
+          if (other.replica.isAlive()) {
+            other.election.campaignNow();
+          }
+          done.accept(result);
+        });
+  }
+}

@@ -1,0 +1,239 @@
+package io.kringle.replication.arcs.leader;
+
+import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.transfer.Audit;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.raft.Effects;
+import io.kringle.replication.raft.LeaderLease;
+import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.ReadQueue;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Serves the requests to an arc while this node is its Raft leader, for one term. It decides when a
+ * write may be proposed and when a read is current, and leaves the meaning of both to its {@link
+ * LeaderDuty duties}.
+ */
+public final class ArcLeader {
+  public final Replica replica;
+  public final Leadership leadership;
+  public final Proposals proposals;
+
+  private final ReadQueue reads;
+  private final List<LeaderDuty> duties = new ArrayList<>();
+  private final Sweeper sweep;
+  private final Auditor auditor;
+  private final ClockCheckpointer checkpointer;
+
+  /** The index of the latest entry by which this leader closes the arc. */
+  private long closesAt;
+
+  private boolean hasEnded;
+
+  public ArcLeader(
+      Replica replica, Leadership leadership, List<Function<ArcLeader, LeaderDuty>> factories) {
+    this.replica = replica;
+    this.leadership = leadership;
+    this.reads = leadership.reads;
+    this.proposals = new Proposals(replica, leadership.members);
+    this.sweep = new Sweeper(replica, leadership, duties);
+    this.auditor = new Auditor(replica, leadership);
+    this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
+    factories.forEach(factory -> duties.add(factory.apply(this)));
+  }
+
+  public void begin() {
+    sweep.begin();
+    auditor.begin();
+    checkpointer.begin();
+  }
+
+  /** Returns the duty of a type, which must be registered. */
+  public <D extends LeaderDuty> D duty(Class<D> type) {
+    for (LeaderDuty duty : duties) {
+      if (type.isInstance(duty)) {
+        return type.cast(duty);
+      }
+    }
+    throw new IllegalStateException(type.getSimpleName() + " is not registered");
+  }
+
+  public Audit.Judge auditor() {
+    return auditor;
+  }
+
+  private boolean hasDeadline() {
+    return sweep.isInFirstPass() || duties.stream().anyMatch(LeaderDuty::hasDeadline);
+  }
+
+  /** Removes obsolete data early if space is low. */
+  public void reclaimSpace() {
+    sweep.expedite();
+  }
+
+  /** Whether all earlier commits are applied and the arc is open; else nothing is served. */
+  public boolean isSettled() {
+    return leadership.isSettled() && !isClosed();
+  }
+
+  /** Whether the arc is closed to clients for a restore, or an entry that closes it is pending. */
+  public boolean isClosed() {
+    return replica.watermark().isRestoring() || isClosing();
+  }
+
+  /** Whether an entry that closes the arc is pending. */
+  public boolean isClosing() {
+    return closesAt > replica.applied();
+  }
+
+  /** Notes that the last entry of the log closes the arc. */
+  public void close() {
+    closesAt = replica.log.last();
+  }
+
+  public int pending() {
+    return proposals.size() + reads.size();
+  }
+
+  /** Notifies the duties and the waiting callers of applied entries. */
+  public void applied(Effects effects) {
+    for (LeaderDuty duty : duties) {
+      duty.applied(effects);
+    }
+    proposals.applied(effects.outcomes());
+    for (LeaderDuty duty : duties) {
+      duty.replied(effects);
+    }
+  }
+
+  /** Starts over with other data. To listeners, this looks like losing and regaining the lead. */
+  public void reset() {
+    duties.forEach(LeaderDuty::reset);
+    sweep.restart();
+    replica.node.leadershipChanged();
+  }
+
+  /** Ends the term, and replies to the waiting callers. */
+  public void end() {
+    hasEnded = true;
+    duties.forEach(LeaderDuty::endWrites);
+    proposals.end();
+    duties.forEach(LeaderDuty::end);
+    reads.end();
+    duties.forEach(LeaderDuty::endReads);
+    sweep.end();
+    auditor.end();
+    checkpointer.end();
+    replica.node.leadershipChanged();
+  }
+
+  /** Runs a write once this leader may propose it, or else replies. */
+  public void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
+    if (isClosed()) {
+      done.accept(new ClientMessage.Restoring());
+    } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
+      leadership.transfer.hold(replica.node.callers.bind(() -> admit(id, write, done)), done);
+    } else {
+      write.run();
+    }
+  }
+
+  /** Returns a read that is rejected while the arc is closed. */
+  public ReadQueue.Read unlessRestoring(ReadQueue.Read request) {
+    return reply -> {
+      if (isClosed()) {
+        reply.accept(new ClientMessage.Restoring());
+      } else {
+        request.answer(reply);
+      }
+    };
+  }
+
+  /** Serves a read linearizably: under the lease, or else by {@link #readIndex}. */
+  public void confirm(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    LeaderLease lease = leadership.lease;
+    if (!leadership.isCurrent() || !lease.isHeld()) {
+      readIndex(request, done);
+      return;
+    }
+    lease.use();
+    request.answer(
+        reply -> {
+          if (lease.isHeld() || reply instanceof ClientMessage.NotLeader) {
+            done.accept(reply);
+          } else {
+            readIndex(request, done);
+          }
+        });
+  }
+
+  /** Serves a read once a majority has confirmed that this node still led when it arrived. */
+  public void readIndex(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    if (leadership.members.mayReachMajority()) {
+      reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
+      replica.touch();
+    } else {
+      done.accept(new ClientMessage.NoMajority());
+    }
+  }
+
+  /**
+   * Starts a request of this term once its rows are in memory, after the earlier ones for its id.
+   */
+  public void inOrder(
+      Id id, int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+    if (!replica.node.waiting.inOrder(id, bytes, inTerm(rows), inTerm(start, done))) {
+      done.accept(new ClientMessage.Busy());
+    }
+  }
+
+  /** Starts a request of this term once its rows are in memory. */
+  public void inAnyOrder(
+      int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+    if (!replica.node.waiting.inAnyOrder(bytes, inTerm(rows), inTerm(start, done))) {
+      done.accept(new ClientMessage.Busy());
+    }
+  }
+
+  /** Serves a linearizable read of any rows. */
+  public void readMany(
+      int bytes, Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    inAnyOrder(bytes, rows, () -> confirm(unlessRestoring(request), done), done);
+  }
+
+  /** Continues a read for which leadership has been confirmed. */
+  public void readApplied(Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    inAnyOrder(0, rows, () -> unlessRestoring(request).answer(done), done);
+  }
+
+  private Reads inTerm(Reads rows) {
+    return from -> {
+      if (!hasEnded) {
+        rows.from(from);
+      }
+    };
+  }
+
+  private Runnable inTerm(Runnable start, Consumer<ClientMessage.Reply> done) {
+    return () -> {
+      if (hasEnded) {
+        done.accept(ClientMessage.NotLeader.UNKNOWN);
+      } else {
+        start.run();
+      }
+    };
+  }
+
+  /** Serves a read once the whole log is applied, so that it sees every admitted write. */
+  public void readAfterLog(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    reads.add(request, replica.log.last(), done);
+    replica.touch();
+  }
+}

@@ -1,0 +1,173 @@
+package io.kringle.replication.arcs.transfer;
+
+import io.kringle.common.io.Logs;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.raft.Follower;
+import io.kringle.replication.raft.LogApplier;
+import io.kringle.replication.raft.MessageDispatcher;
+import io.kringle.replication.raft.RecordConsistency;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.SkippedArc;
+import io.kringle.ring.Peer;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * Installs a snapshot of an arc's records. The sender keeps applying while it reads, so the
+ * snapshot is fuzzy: each record's index shows which entries it reflects, and the log after the
+ * snapshot's index does the rest. A replica leads only with every committed entry in its log, hence
+ * never with a partial state.
+ *
+ * <p>Records arrive in order, and the last key is persisted with each chunk. The next leader, or
+ * this replica after a restart, resumes from there.
+ *
+ * <p>Invariants: while installing, base = applied = the snapshot's index, the log is empty, and the
+ * replica holds all records of its range up to the cursor and none after it.
+ */
+public final class SnapshotReceiver {
+  private static final Logger LOG = Logs.get(SnapshotReceiver.class);
+
+  private final Replica replica;
+  private final ReplicationContext node;
+  private final Follower follower;
+  private final LogApplier applier;
+  private final RecordConsistency consistency;
+  private final Repair repair;
+
+  public SnapshotReceiver(
+      Replica replica,
+      Follower follower,
+      LogApplier applier,
+      RecordConsistency consistency,
+      Repair repair) {
+    this.replica = replica;
+    this.node = replica.node;
+    this.follower = follower;
+    this.applier = applier;
+    this.consistency = consistency;
+    this.repair = repair;
+  }
+
+  public void listen(MessageDispatcher inbox) {
+    inbox.on(SnapshotMessage.InstallSnapshot.class, this::offered);
+    inbox.on(SnapshotMessage.Chunk.class, this::received);
+  }
+
+  private void offered(Peer from, SnapshotMessage.InstallSnapshot offer) {
+    if (!offer.configuration().isValid()) {
+      LOG.warn(
+          "Ignoring a Raft snapshot from {} for {}: its list of members is invalid: {}",
+          from,
+          replica,
+          offer.configuration());
+      return;
+    }
+    if (!follower.acceptsLeader(from, offer)) {
+      return;
+    }
+    replica.followTime(offer.time());
+    replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
+    boolean isOther =
+        !replica.isInstalling()
+            ? !isKnown(offer.index(), offer.indexTerm())
+            : !isInstallingAt(offer.index(), offer.indexTerm());
+    if (isOther && (offer.restart() || replica.cursor().isEmpty())) {
+      begin(from, offer);
+    }
+  }
+
+  private void received(Peer from, SnapshotMessage.Chunk chunk) {
+    if (!follower.acceptsLeader(from, chunk)) {
+      return;
+    }
+    boolean isNext =
+        replica.isInstalling()
+            && isInstallingAt(chunk.index(), chunk.indexTerm())
+            && chunk.after().equals(replica.cursor())
+            && (chunk.last() || !chunk.records().isEmpty());
+    replica.whenSaved(() -> reply(from, chunk.index(), chunk.indexTerm()));
+    if (isNext && node.acceptsBulkWrites() && isIntact(chunk)) {
+      store(chunk);
+    }
+  }
+
+  private boolean isInstallingAt(long index, long indexTerm) {
+    return replica.log.base() == index && replica.log.baseTerm() == indexTerm;
+  }
+
+  /** Whether the log has the snapshot's last entry, so that no snapshot is needed. */
+  private boolean isKnown(long index, long indexTerm) {
+    return !replica.isInstalling()
+        && (index <= replica.commit() || replica.log.matches(index, indexTerm));
+  }
+
+  private static boolean isIntact(SnapshotMessage.Chunk chunk) {
+    return chunk.records().stream().allMatch(item -> RecordChecksum.isIntact(item.record()));
+  }
+
+  /**
+   * Clears the replica, which neither campaigns nor appends until the snapshot is installed.
+   * Applying known splits may first remove the replica; the sender then starts over. An offer that
+   * overlaps other local replicas is a late one from before a split, and is ignored.
+   */
+  private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
+    applier.applyKnown(offer.splits());
+    if (!replica.isAlive() || !node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
+      return;
+    }
+    ArcStorage.Batch batch = node.storage.batch();
+    node.keyIndex.removeRecords(batch, replica.range());
+    node.keyIndex.removeRecords(batch, offer.configuration().arc());
+    List<SkippedArc> missed = SkippedArc.of(replica, offer.splits());
+    missed.forEach(half -> half.store(node, batch));
+    node.world.report(replica.event("snapshot-installing").with(from));
+    replica.reset(offer);
+    consistency.lost();
+    repair.end();
+    replica.write(batch);
+    if (replica.isAlive()) {
+      missed.forEach(half -> half.begin(node, false));
+    }
+  }
+
+  private void store(SnapshotMessage.Chunk chunk) {
+    ArcStorage.Batch batch = node.storage.batch();
+    node.keyIndex.putRecords(batch, chunk.records());
+    if (chunk.last()) {
+      replica.installed();
+      node.dataReplaced(replica.range());
+      node.world.report(replica.event("snapshot-installed"));
+    } else {
+      replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
+    }
+    replica.write(batch);
+  }
+
+  /** Replies that everything up to an index is present, or with the current position. */
+  private void reply(Peer to, long index, long indexTerm) {
+    if (isKnown(index, indexTerm)) {
+      reply(to, index, indexTerm, true);
+    } else {
+      reply(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseTerm(), false);
+    }
+  }
+
+  private void reply(Peer to, long index, long indexTerm, boolean complete) {
+    node.send(
+        to,
+        new SnapshotMessage.SnapshotStatus(
+            replica.arc,
+            replica.generation(),
+            replica.term(),
+            index,
+            indexTerm,
+            replica.range().to(),
+            replica.cursor(),
+            complete,
+            Optional.empty()));
+  }
+}

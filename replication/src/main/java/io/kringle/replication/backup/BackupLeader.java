@@ -1,0 +1,86 @@
+package io.kringle.replication.backup;
+
+import io.kringle.replication.Edit;
+import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.raft.Effects;
+import io.kringle.replication.raft.ReadQueue;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordInterceptor;
+import io.kringle.replication.records.RecordLeader;
+import io.kringle.replication.service.collections.CollectionHandlers;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Lets backups read an arc that this node leads, and restores write to it. */
+public final class BackupLeader implements LeaderDuty, RecordInterceptor {
+  public final DecisionPause pause;
+
+  final ArcRestore restore;
+
+  private final ArcLeader leader;
+  private final Replica replica;
+  private boolean wasRestoring;
+
+  BackupLeader(ArcLeader leader, CollectionHandlers handlers) {
+    this.leader = leader;
+    this.replica = leader.replica;
+    this.pause = new DecisionPause(replica.node.world, replica::range);
+    this.restore = new ArcRestore(leader, handlers);
+    this.wasRestoring = replica.watermark().isRestoring();
+    leader.duty(RecordLeader.class).intercept(this);
+  }
+
+  /** Lets a backup read the replica at a moment when it has every acknowledged write. */
+  void snapshot(
+      Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
+    ReadQueue.Read request = leader.unlessRestoring(reply -> reply.accept(read.apply(replica)));
+    leader.inAnyOrder(0, rows, () -> leader.readIndex(request, done), done);
+  }
+
+  /** Pauses decisions for a backup, and replies when those in the log are applied. */
+  void pause(CutMessage.Pause request, Consumer<ClientMessage.Reply> done) {
+    if (leader.isClosed()) {
+      done.accept(new ClientMessage.Restoring());
+    } else if (leader.leadership.mayPropose()) {
+      CutMessage.Paused paused = new CutMessage.Paused(pause.begin());
+      leader.readAfterLog(reply -> reply.accept(paused), done);
+    } else {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    }
+  }
+
+  /** Takes a step of a restore, as {@link ArcRestore#step} does. */
+  void restoreStep(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
+    leader.inAnyOrder(
+        0, from -> restore.dryRun(from, request.step()), () -> restore.step(request, done), done);
+  }
+
+  @Override
+  public boolean intercepts(Attempt attempt) {
+    Edit edit = attempt.request().write().edit().orElse(null);
+    boolean decides =
+        edit instanceof Edit.Attach
+            || (edit instanceof Edit.Settle settle && settle.step() != Edit.Settle.Step.ABORT);
+    boolean isPaused = decides && pause.isActive();
+    if (isPaused) {
+      attempt.reply(new ClientMessage.Locked());
+    }
+    return isPaused;
+  }
+
+  @Override
+  public void applied(Effects effects) {
+    pause.expire();
+  }
+
+  @Override
+  public void replied(Effects effects) {
+    if (wasRestoring != replica.watermark().isRestoring()) {
+      wasRestoring = !wasRestoring;
+      leader.reset();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.kringle.replication.backup;
+
+import io.kringle.replication.Reads;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.requests.OperationServer;
+import io.kringle.replication.service.collections.CollectionHandlers;
+import io.kringle.ring.Id;
+import java.util.function.Consumer;
+
+/** Adds backups and restores to a node's replicas and leaders, and receives their requests. */
+public final class BackupServer {
+  private final ReplicationContext node;
+  private final OperationServer server;
+  private final BackupSnapshots snapshots;
+
+  public BackupServer(OperationServer server) {
+    this.node = server.node;
+    this.server = server;
+    this.snapshots = new BackupSnapshots(node, server.groups);
+  }
+
+  /**
+   * Registers the state machine, the leader and the requests, after those of all other subjects.
+   */
+  public void register(CollectionHandlers handlers) {
+    server.groups.subjects.addMachine(state -> new RestoreMachine(state, node.codec));
+    server.groups.subjects.addDuty(leader -> new BackupLeader(leader, handlers));
+    server.onLeader(
+        BackupMessage.TakeStep.class,
+        BackupMessage.TakeStep::at,
+        BackupLeader.class,
+        BackupLeader::restoreStep);
+    server.onLeader(
+        BackupMessage.WriteRows.class,
+        BackupMessage.WriteRows::at,
+        BackupLeader.class,
+        (here, request, reply) -> here.restore.write(request, reply));
+    server.on(BackupMessage.ReadPage.class, this::readPage);
+    server.onLeader(
+        CutMessage.Pause.class,
+        pause -> pause.range().from(),
+        BackupLeader.class,
+        BackupLeader::pause);
+    server.onLeader(
+        CutMessage.TakeSnapshot.class,
+        take -> take.range().from(),
+        BackupLeader.class,
+        this::takeSnapshot);
+    server.on(CutMessage.ReadDecision.class, this::readDecision);
+    server.on(
+        CutMessage.Renew.class,
+        (request, reply) -> {
+          snapshots.renew(request);
+          reply.accept(new CutMessage.Renewed());
+        });
+    server.on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, server.groups)::create);
+  }
+
+  /** A former leader still serves the snapshots that it has taken. */
+  private void readPage(BackupMessage.ReadPage request, Consumer<ClientMessage.Reply> reply) {
+    Reads rows = snapshots.reads(request);
+    if (request.after().isEmpty()) {
+      server
+          .leading(request.at(), BackupLeader.class, reply)
+          .ifPresent(
+              here -> here.snapshot(rows, replica -> snapshots.start(replica, request), reply));
+    } else if (!node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
+      reply.accept(new ClientMessage.Busy());
+    }
+  }
+
+  private void takeSnapshot(
+      BackupLeader here, CutMessage.TakeSnapshot request, Consumer<ClientMessage.Reply> reply) {
+    here.snapshot(
+        none -> {},
+        replica ->
+            here.pause.end(request.token())
+                ? snapshots.take(replica, request)
+                : new BackupMessage.SnapshotLost(),
+        reply);
+  }
+
+  private void readDecision(CutMessage.ReadDecision request, Consumer<ClientMessage.Reply> reply) {
+    Reads row = Reads.record(Id.ofKey(request.primary()), request.primary());
+    if (!node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
+      reply.accept(new ClientMessage.Busy());
+    }
+  }
+
+  private ClientMessage.Reply nextPage(BackupMessage.ReadPage request) {
+    return snapshots
+        .resume(request.backup(), request.after().orElseThrow())
+        .orElseGet(
+            () ->
+                server.leads(request.at())
+                    ? new BackupMessage.SnapshotLost()
+                    : server.elsewhere(request.at()));
+  }
+
+  /** Returns the number of storage snapshots that backups hold on this node. */
+  public int openSnapshots() {
+    return snapshots.size();
+  }
+}

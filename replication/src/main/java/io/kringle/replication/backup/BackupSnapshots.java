@@ -1,0 +1,258 @@
+package io.kringle.replication.backup;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Timer;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Epochs;
+import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.backup.BackupMessage.Bookmark;
+import io.kringle.replication.backup.BackupMessage.ReadPage;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Keeps the storage snapshots from which running backups read this node's arcs. A snapshot belongs
+ * to the node, not to a replica, so it survives splits and merges.
+ *
+ * <p>Invariant: the snapshots belong to at most {@value #MAX_OPEN} backups, and each has a timer
+ * that closes it. A backup has one snapshot here, or one for each of its sections in a cut.
+ */
+public final class BackupSnapshots {
+  private static final int MAX_OPEN = 8;
+  private static final int MAX_SNAPSHOTS = 1_024;
+  private static final int PAGE_BYTES = 128 * 1024;
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Keeps a snapshot after its last page, in case that reply is lost. */
+  private static final Duration LINGER = Duration.ofSeconds(5);
+
+  private static final BackupMessage.Declined OVERLOADED =
+      new BackupMessage.Declined(
+          Failure.Kind.OVERLOADED,
+          "a node already serves "
+              + MAX_OPEN
+              + " backups, which is the maximum; retry later (an abandoned backup expires after a"
+              + " minute)");
+
+  private final ReplicationContext node;
+  private final RaftGroups groups;
+
+  /** By number. */
+  private final Map<Long, Snapshot> open = new LinkedHashMap<>();
+
+  private final class Snapshot {
+    final long number = node.world.random().nextLong();
+    final ArcStorage.View view = node.storage.view();
+    final long backup;
+    final boolean isOfCut;
+    final Arc range;
+    final boolean includesDisposable;
+    final BackupMessage.Content header;
+    Timer timeout = Timer.NONE;
+
+    Snapshot(Replica replica, long backup, boolean isOfCut, Arc range, boolean includesDisposable) {
+      this.backup = backup;
+      this.isOfCut = isOfCut;
+      this.range = range;
+      this.includesDisposable = includesDisposable;
+      this.header = header(replica);
+    }
+
+    void closeAfter(Duration delay) {
+      timeout.cancel();
+      timeout = node.world.after(delay, this::close);
+    }
+
+    void close() {
+      open.remove(number);
+      timeout.cancel();
+      view.close();
+    }
+
+    /** Jumps over the rest of a disposable collection, unless the backup includes it. */
+    List<ArcStorage.StoredRecord> scan(Optional<ArcStorage.RecordKey> after, int maxBytes) {
+      return view.scan(
+          range, includesDisposable ? after : after.map(StorageKeys::skippingDisposable), maxBytes);
+    }
+  }
+
+  BackupSnapshots(ReplicationContext node, RaftGroups groups) {
+    this.node = node;
+    this.groups = groups;
+  }
+
+  int size() {
+    return open.size();
+  }
+
+  /** Returns an empty page of a backup that is taken now. */
+  static BackupMessage.Content header(Replica replica) {
+    Epochs epochs = replica.epochs();
+    return new BackupMessage.Content(
+        replica.clock.now(),
+        BackupClock.now(replica.node.world),
+        epochs.version(),
+        epochs.recoveries(),
+        List.of());
+  }
+
+  /** Returns the ids from {@code at} to the end of its arc, but not beyond {@code end}. */
+  static Arc remainder(Arc arc, Id at, Id end) {
+    return new Arc(at, !arc.isCircle() && new Arc(at, end).contains(arc.to()) ? arc.to() : end);
+  }
+
+  /** Returns the reads of a page. A snapshot shares most of its blocks with the current records. */
+  Reads reads(ReadPage request) {
+    Optional<ArcStorage.RecordKey> after =
+        request
+            .after()
+            .flatMap(BackupSnapshots::key)
+            .map(key -> request.includesDisposable() ? key : StorageKeys.skippingDisposable(key));
+    Optional<Arc> range =
+        request.after().isPresent()
+            ? Optional.ofNullable(open.get(request.after().get().snapshot()))
+                .map(snapshot -> snapshot.range)
+            : groups.at(request.at()).map(group -> range(group.replica.range(), request));
+    return reader -> range.ifPresent(arc -> Reads.chunk(arc, after, PAGE_BYTES).from(reader));
+  }
+
+  private static Optional<ArcStorage.RecordKey> key(Bookmark bookmark) {
+    return Optional.of(bookmark.key()).filter(key -> !key.isEmpty()).map(StorageKeys::of);
+  }
+
+  private static Arc range(Arc arc, ReadPage request) {
+    return request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc);
+  }
+
+  /** Takes a snapshot of a replica whose leadership is confirmed, and returns the first page. */
+  ClientMessage.Reply start(Replica replica, ReadPage request) {
+    Arc arc = replica.range();
+    if (!arc.contains(request.at())) {
+      return ClientMessage.NotLeader.UNKNOWN;
+    }
+    of(request.backup()).forEach(Snapshot::close);
+    if (replica.watermark().hasTransactions()) {
+      return new CutMessage.CutRequired();
+    }
+    if (isFull(request.backup())) {
+      return OVERLOADED;
+    }
+    Snapshot snapshot =
+        new Snapshot(
+            replica, request.backup(), false, range(arc, request), request.includesDisposable());
+    open.put(snapshot.number, snapshot);
+    return page(snapshot, Optional.empty());
+  }
+
+  /** Takes the snapshot of one section of a cut, from a replica whose leadership is confirmed. */
+  ClientMessage.Reply take(Replica replica, CutMessage.TakeSnapshot request) {
+    if (!replica.range().covers(request.range())) {
+      return new BackupMessage.SnapshotLost();
+    }
+    if (isFull(request.backup()) || open.size() >= MAX_SNAPSHOTS) {
+      return OVERLOADED;
+    }
+    Snapshot snapshot =
+        new Snapshot(
+            replica, request.backup(), true, request.range(), request.includesDisposable());
+    open.put(snapshot.number, snapshot);
+    snapshot.closeAfter(IDLE_TIMEOUT);
+    return new CutMessage.Held(node.self().id(), snapshot.number);
+  }
+
+  private List<Snapshot> of(long backup) {
+    return open.values().stream().filter(snapshot -> snapshot.backup == backup).toList();
+  }
+
+  private boolean isFull(long backup) {
+    return open.values().stream()
+            .mapToLong(each -> each.backup)
+            .filter(other -> other != backup)
+            .distinct()
+            .count()
+        >= MAX_OPEN;
+  }
+
+  void renew(CutMessage.Renew request) {
+    of(request.backup())
+        .forEach(each -> each.closeAfter(request.isFinished() ? LINGER : IDLE_TIMEOUT));
+  }
+
+  /** Reads the decision of a transaction as of a snapshot. */
+  ClientMessage.Reply decision(CutMessage.ReadDecision request) {
+    Snapshot snapshot = open.get(request.snapshot());
+    if (snapshot == null) {
+      return new BackupMessage.SnapshotLost();
+    }
+    Id id = Id.ofKey(request.primary());
+    // A record precedes the reserved rows of its id.
+    for (ArcStorage.StoredRecord row :
+        snapshot.view.scan(new Arc(id, id.next()), Optional.empty(), 1)) {
+      if (row.key().equals(request.primary())) {
+        return RecordChecksum.open(node.codec, row.record()).orElse(null)
+                instanceof StoredState state
+            ? new CutMessage.Decision(
+                state.intentOf(request.transaction()).filter(Intent::isCommitted).isPresent())
+            : new BackupMessage.SnapshotLost();
+      }
+    }
+    return new CutMessage.Decision(false);
+  }
+
+  /** Returns a further page; empty if this node does not have the snapshot. */
+  Optional<ClientMessage.Reply> resume(long backup, Bookmark after) {
+    return Optional.ofNullable(open.get(after.snapshot()))
+        .filter(snapshot -> snapshot.backup == backup)
+        .map(snapshot -> page(snapshot, key(after)));
+  }
+
+  private ClientMessage.Reply page(Snapshot snapshot, Optional<ArcStorage.RecordKey> after) {
+    List<Row> rows = new ArrayList<>();
+    Optional<ArcStorage.RecordKey> last = after;
+    for (ArcStorage.StoredRecord each : snapshot.scan(after, PAGE_BYTES)) {
+      Optional<ArcStorage.RecordKey> previous = last;
+      last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
+      if (!snapshot.includesDisposable && StorageKeys.isDisposable(each.id(), each.key())) {
+        continue;
+      }
+      Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
+      if (value.isEmpty()) {
+        snapshot.close();
+        node.world.after(
+            Duration.ZERO,
+            () -> groups.at(each.id()).ifPresent(group -> group.replica.damaged(each.id())));
+        return new BackupMessage.SnapshotLost();
+      }
+      BackupRows.of(previous, each, value.get())
+          .forEach(row -> rows.add(withIntent(row, value.get())));
+    }
+    Optional<Bookmark> next =
+        last.filter(key -> !snapshot.scan(Optional.of(key), 1).isEmpty())
+            .map(key -> new Bookmark(snapshot.number, key.key()));
+    snapshot.closeAfter(next.isPresent() || snapshot.isOfCut ? IDLE_TIMEOUT : LINGER);
+    return new BackupMessage.PageReply(snapshot.range, snapshot.header.with(rows), next);
+  }
+
+  /** The node that reads the page replaces the intent by its outcome. */
+  private static Row withIntent(Row row, Stored stored) {
+    return stored instanceof StoredState state && row.value() instanceof StoredState copy
+        ? new Row(row.key(), copy.with(state.intent()))
+        : row;
+  }
+}

@@ -1,0 +1,196 @@
+package io.kringle.replication.backup;
+
+import io.kringle.common.Callbacks;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.backup.CutMessage.Cursor;
+import io.kringle.replication.backup.CutMessage.Held;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Takes a consistent cut: pauses the decisions of all arcs, and then lets each take a snapshot and
+ * resume. At one moment all arcs are paused, and no snapshot has a commit or an applied intent from
+ * after that moment. The arcs are located beforehand, so a pause lasts about two round trips.
+ */
+final class CutTaker {
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(2);
+  private static final int MAX_ATTEMPTS = 3;
+
+  private final OperationClient client;
+  private final ReplicationContext node;
+  private final boolean includesDisposable;
+  private final List<Arc> skipped;
+  private final Consumer<Result<Cursor>> done;
+  private int attempts;
+
+  /** A range within {@code whole}, which is one arc or a skipped range. */
+  private record Piece(Arc range, Arc whole, boolean isSkipped) {}
+
+  CutTaker(
+      OperationClient client,
+      boolean includesDisposable,
+      List<Arc> skipped,
+      Consumer<Result<Cursor>> done) {
+    this.client = client;
+    this.node = client.node;
+    this.includesDisposable = includesDisposable;
+    this.skipped = skipped;
+    this.done = done;
+  }
+
+  void begin() {
+    attempts++;
+    Callbacks.<Arc, Result<List<Piece>>>gather(
+        node.ring.leafSet().sectors(RingBackups.CONCURRENCY),
+        (sector, located) -> locate(sector.from(), sector.to(), new ArrayList<>(), located),
+        results ->
+            Result.all(results)
+                .proceed(done, all -> pause(joined(all.stream().flatMap(List::stream).toList()))));
+  }
+
+  private void locate(Id at, Id end, List<Piece> found, Consumer<Result<List<Piece>>> located) {
+    Optional<Arc> missing = skipped.stream().filter(range -> range.contains(at)).findFirst();
+    Consumer<Arc> next =
+        arc -> {
+          Arc range = BackupSnapshots.remainder(arc, at, end);
+          found.add(new Piece(range, arc, missing.isPresent()));
+          if (range.to().equals(end)) {
+            located.accept(Result.ok(found));
+          } else {
+            locate(range.to(), end, found, located);
+          }
+        };
+    if (missing.isPresent()) {
+      client.<Arc>later(result -> result.proceed(located, next), Result.ok(missing.get()));
+    } else {
+      client.call(
+          at,
+          new ClientMessage.Locate(at, Optional.empty()),
+          LOCATE_TIMEOUT,
+          ClientMessage.Located.class,
+          reply -> reply.status().arc(),
+          result -> result.proceed(located, next));
+    }
+  }
+
+  /** Joins the pieces into which the borders of sectors have cut an arc or a skipped range. */
+  private static List<Piece> joined(List<Piece> pieces) {
+    List<Piece> starts = new ArrayList<>();
+    Piece previous = pieces.get(pieces.size() - 1);
+    for (Piece piece : pieces) {
+      if (!piece.whole().equals(previous.whole()) || piece.isSkipped() != previous.isSkipped()) {
+        starts.add(piece);
+      }
+      previous = piece;
+    }
+    if (starts.isEmpty()) {
+      starts.add(pieces.get(0));
+    }
+    List<Piece> joined = new ArrayList<>();
+    for (int i = 0; i < starts.size(); i++) {
+      Piece start = starts.get(i);
+      Id end = starts.get((i + 1) % starts.size()).range().from();
+      joined.add(new Piece(new Arc(start.range().from(), end), start.whole(), start.isSkipped()));
+    }
+    return joined;
+  }
+
+  private void pause(List<Piece> pieces) {
+    long backup = node.world.random().nextLong();
+    List<Arc> ranges =
+        pieces.stream().filter(piece -> !piece.isSkipped()).map(Piece::range).toList();
+    Callbacks.<Arc, Result<CutMessage.TakeSnapshot>>gather(
+        ranges,
+        (range, paused) ->
+            ask(
+                range,
+                new CutMessage.Pause(range),
+                CutMessage.Paused.class,
+                result ->
+                    paused.accept(
+                        result.map(
+                            reply ->
+                                new CutMessage.TakeSnapshot(
+                                    backup, range, reply.token(), includesDisposable)))),
+        requests -> snapshot(backup, pieces, requests));
+  }
+
+  /** Even after a failure, the snapshots are taken, because that ends the pauses. */
+  private void snapshot(
+      long backup, List<Piece> pieces, List<Result<CutMessage.TakeSnapshot>> requests) {
+    Callbacks.<Result<CutMessage.TakeSnapshot>, Result<Held>>gather(
+        requests,
+        (paused, taken) ->
+            paused.proceed(taken, request -> ask(request.range(), request, Held.class, taken)),
+        results -> {
+          Result<List<Held>> all = Result.all(results);
+          if (!all.isOk()) {
+            Stream<Held> useless =
+                results.stream()
+                    .flatMap(each -> each.<Stream<Held>>fold(Stream::of, none -> Stream.empty()));
+            renew(node, new CutMessage.Renew(backup, true), useless);
+          }
+          if (all.isOk() || attempts == MAX_ATTEMPTS) {
+            done.accept(all.map(held -> cursor(backup, pieces, held.iterator())));
+          } else {
+            begin();
+          }
+        });
+  }
+
+  private Cursor cursor(long backup, List<Piece> pieces, Iterator<Held> held) {
+    List<CutMessage.Section> sections = new ArrayList<>();
+    for (Piece piece : pieces) {
+      sections.add(
+          new CutMessage.Section(
+              piece.range().from(),
+              piece.isSkipped() ? Optional.empty() : Optional.of(held.next())));
+    }
+    return new Cursor(
+        backup, sections, 0, Optional.empty(), BackupClock.now(node.world), includesDisposable);
+  }
+
+  /** Sends a renewal to each holder once. A lost one shows later, as a lost snapshot. */
+  static void renew(ReplicationContext node, CutMessage.Renew request, Stream<Held> snapshots) {
+    snapshots
+        .map(Held::holder)
+        .distinct()
+        .forEach(
+            holder ->
+                node.routing.ask(
+                    holder, request, AskOptions.within(LOCATE_TIMEOUT), ignored -> {}));
+  }
+
+  private <R extends ClientMessage.Reply> void ask(
+      Arc range, CutMessage request, Class<R> type, Consumer<Result<R>> answered) {
+    client.execute(
+        range.from(),
+        request,
+        STEP_TIMEOUT,
+        result -> answered.accept(result.then(reply -> as(type, reply))));
+  }
+
+  private static <R> Result<R> as(Class<R> type, ClientMessage.Reply reply) {
+    if (reply instanceof BackupMessage.Declined declined) {
+      return Result.failed(declined.kind(), declined.reason());
+    }
+    return type.isInstance(reply)
+        ? Result.ok(type.cast(reply))
+        : Result.failed(
+            Failure.Kind.UNAVAILABLE,
+            "key ranges moved while the backup took its snapshots; retry when the ring is stable");
+  }
+}

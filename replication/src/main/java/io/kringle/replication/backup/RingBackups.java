@@ -1,0 +1,316 @@
+package io.kringle.replication.backup;
+
+import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Backups;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.PageReply;
+import io.kringle.replication.backup.BackupMessage.ReadPage;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.backup.BackupMessage.WriteRows;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.RestoreMark.Step;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Sends the requests of backups and restores to the leaders of the arcs. It keeps no state. */
+public final class RingBackups implements Backups {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The maximum number of arcs that take a step at the same time. */
+  static final int CONCURRENCY = 32;
+
+  private final ReplicationContext node;
+  private final OperationClient client;
+  private final SetAsideReplicas setAside;
+
+  public RingBackups(OperationClient client, SetAsideReplicas setAside) {
+    this.node = client.node;
+    this.setAside = setAside;
+    this.client = client;
+  }
+
+  @Override
+  public void read(
+      Optional<String> cursor,
+      boolean includesDisposable,
+      List<Arc> skipped,
+      Consumer<Result<BackupService.Page>> done) {
+    Optional<Message> position =
+        cursor.isPresent()
+            ? parse(cursor.get())
+            : Optional.of(
+                new ReadPage(
+                    node.world.random().nextLong(),
+                    Id.ZERO,
+                    Optional.empty(),
+                    Optional.empty(),
+                    includesDisposable));
+    if (position.orElse(null) instanceof CutMessage.Cursor inCut) {
+      new CutReader(client, skipped, done).read(inCut);
+    } else if (position.orElse(null) instanceof ReadPage request) {
+      skipped.stream()
+          .filter(range -> range.contains(request.at()))
+          .findFirst()
+          .ifPresentOrElse(
+              range -> client.later(done, Result.ok(missing(request, range))),
+              () -> fetch(request, skipped, done));
+    } else {
+      client.fail(done, Failure.Kind.INVALID, "the backup cursor is malformed");
+    }
+  }
+
+  private Optional<Message> parse(String cursor) {
+    try {
+      return Optional.of(node.codec.decode(Base64.getUrlDecoder().decode(cursor)));
+    } catch (IllegalArgumentException | MalformedMessageException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private void fetch(
+      ReadPage request, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
+    ask(
+        request.at(),
+        request,
+        ClientMessage.Reply.class,
+        done,
+        reply -> {
+          if (reply instanceof PageReply page) {
+            done.accept(Result.ok(page(request, page)));
+          } else if (reply instanceof CutMessage.CutRequired) {
+            new CutReader(client, skipped, done).begin(request.includesDisposable());
+          } else if (request.after().isPresent()) {
+            fetch(request.resumingAt(Optional.empty()), skipped, done);
+          } else {
+            done.accept(
+                Result.failed(Failure.Kind.UNAVAILABLE, "a damaged record is being repaired"));
+          }
+        });
+  }
+
+  private BackupService.Page page(ReadPage request, PageReply reply) {
+    boolean isLast = reply.next().isEmpty();
+    return new BackupService.Page(
+        reply.range().from().toString(),
+        reply.range().to().toString(),
+        request.after().isEmpty(),
+        isLast,
+        false,
+        node.codec.encode(reply.content()),
+        isLast
+            ? cursorAfter(request, reply.range())
+            : Optional.of(cursor(request.resumingAt(reply.next()))));
+  }
+
+  private BackupService.Page missing(ReadPage request, Arc skipped) {
+    Arc section =
+        request
+            .end()
+            .map(end -> BackupSnapshots.remainder(skipped, request.at(), end))
+            .orElse(skipped);
+    return new BackupService.Page(
+        section.from().toString(),
+        section.to().toString(),
+        true,
+        true,
+        true,
+        new byte[0],
+        cursorAfter(request, section));
+  }
+
+  private Optional<String> cursorAfter(ReadPage request, Arc section) {
+    Id end = request.end().orElse(section.from());
+    return section.to().equals(end)
+        ? Optional.empty()
+        : Optional.of(
+            cursor(
+                new ReadPage(
+                    request.backup(),
+                    section.to(),
+                    Optional.of(end),
+                    Optional.empty(),
+                    request.includesDisposable())));
+  }
+
+  private String cursor(ReadPage next) {
+    return Base64.getUrlEncoder().encodeToString(node.codec.encode(next));
+  }
+
+  @Override
+  public void declareEmpty(Arc range, List<ArcStatus> others, Consumer<Result<Arc>> done) {
+    new EmptyDeclaration(client, range, done).begin(others);
+  }
+
+  @Override
+  public Map<Long, Arc> setAside() {
+    return setAside.ranges();
+  }
+
+  @Override
+  public void readSetAside(
+      long number, Optional<String> cursor, Consumer<Result<BackupService.Page>> done) {
+    client.later(done, setAside.read(number, cursor));
+  }
+
+  @Override
+  public void discardSetAside(long number, Consumer<Result<Void>> done) {
+    setAside.discard(number, result -> client.later(done, result));
+  }
+
+  @Override
+  public void begin(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    walk(
+        plan,
+        Step.CHECK,
+        checked -> {
+          if (checked.equals(Result.ok(false))) {
+            close(plan, done);
+          } else {
+            done.accept(checked.map(isAnyFinished -> false));
+          }
+        });
+  }
+
+  /** A refusal proves that some arc was never closed, so no page can have been written. */
+  private void close(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    walk(
+        plan,
+        Step.CLOSE,
+        closed -> {
+          if (closed.fold(ok -> false, failure -> failure.kind() == Failure.Kind.REFUSED)) {
+            walk(plan, Step.CANCEL, cancelled -> done.accept(cancelled.then(ok -> closed)));
+          } else {
+            done.accept(closed.map(isAnyFinished -> !isAnyFinished));
+          }
+        });
+  }
+
+  @Override
+  public void finish(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    // No arc opens unless all can.
+    walk(
+        plan,
+        Step.VERIFY,
+        verified -> verified.proceed(done, any -> walk(plan, Step.FINISH, done)));
+  }
+
+  /**
+   * Applies a step to every arc, and reports whether the restore is finished at any of them. Even
+   * after a failure it waits for all sectors, so that the next step cannot overtake this one.
+   */
+  private void walk(RestorePlan plan, Step step, Consumer<Result<Boolean>> done) {
+    Callbacks.<Arc, Result<Boolean>>gather(
+        node.ring.leafSet().sectors(CONCURRENCY),
+        (sector, walked) ->
+            walk(new BackupMessage.TakeStep(sector.from(), plan, step), sector.to(), false, walked),
+        results -> done.accept(Result.all(results).map(finished -> finished.contains(true))));
+  }
+
+  private void walk(
+      BackupMessage.TakeStep request,
+      Id end,
+      boolean wasAnyFinished,
+      Consumer<Result<Boolean>> done) {
+    ask(
+        request.at(),
+        request,
+        BackupMessage.StepTaken.class,
+        done,
+        taken -> {
+          Id next = BackupSnapshots.remainder(taken.range(), request.at(), end).to();
+          boolean isAnyFinished = wasAnyFinished || taken.isFinished();
+          if (taken.isPartial()) {
+            walk(request, end, wasAnyFinished, done);
+          } else if (next.equals(end)) {
+            done.accept(Result.ok(isAnyFinished));
+          } else {
+            walk(
+                new BackupMessage.TakeStep(next, request.plan(), request.step()),
+                end,
+                isAnyFinished,
+                done);
+          }
+        });
+  }
+
+  @Override
+  public void write(
+      RestorePlan plan, Optional<String> prefix, Bytes page, Consumer<Result<Integer>> done) {
+    BackupRows.decode(node.codec, page)
+        .<Integer>proceed(
+            invalid -> client.later(done, invalid),
+            stored -> {
+              // The clocks of a ring in use have kept running since the backup.
+              Content content =
+                  stored.after(prefix.isEmpty() ? 0 : BackupClock.ageOf(stored, node.world));
+              List<Row> rows =
+                  content.rows().stream()
+                      .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))
+                      .toList();
+              send(new WriteRows(Id.ZERO, plan, prefix.isPresent(), content.time(), rows), 0, done);
+            });
+  }
+
+  /** A short prefix must not bring revoked access tokens back. */
+  private static boolean isMerged(Row row, String prefix) {
+    return row.value() instanceof StoredState
+        && row.key().startsWith(prefix)
+        && row.key().startsWith(Names.INTERNAL) == prefix.startsWith(Names.INTERNAL);
+  }
+
+  private static boolean hasValue(Row row) {
+    return row.value() instanceof StoredState state && state.value().isPresent();
+  }
+
+  private void send(WriteRows all, int written, Consumer<Result<Integer>> done) {
+    int total = all.rows().size();
+    if (written >= total) {
+      client.later(
+          done, Result.ok((int) all.rows().stream().filter(RingBackups::hasValue).count()));
+      return;
+    }
+    List<Row> rows = all.rows().subList(written, Math.min(total, written + WriteRows.MAX_ROWS));
+    Id at = rows.get(0).id();
+    ask(
+        at,
+        new WriteRows(at, all.plan(), all.isMerge(), all.time(), rows),
+        BackupMessage.RowsWritten.class,
+        done,
+        reply -> send(all, written + Math.max(0, Math.min(reply.count(), rows.size())), done));
+  }
+
+  /** Passes the leader's reply to {@code next}, or a failure to {@code done}. */
+  private <R extends ClientMessage.Reply, T> void ask(
+      Id at, BackupMessage request, Class<R> type, Consumer<Result<T>> done, Consumer<R> next) {
+    client.execute(
+        at,
+        request,
+        TIMEOUT,
+        result ->
+            result
+                .<R>then(
+                    reply ->
+                        reply instanceof BackupMessage.Declined declined
+                            ? Result.failed(declined.kind(), declined.reason())
+                            : OperationClient.as(type, same -> same, reply))
+                .proceed(done, next));
+  }
+}

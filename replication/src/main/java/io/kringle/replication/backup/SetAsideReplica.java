@@ -1,0 +1,17 @@
+package io.kringle.replication.backup;
+
+import io.kringle.ring.Arc;
+import io.kringle.ring.Message;
+import java.util.Optional;
+
+/**
+ * The stored description of a replica that returned after its range was declared empty.
+ *
+ * @param header the times and epochs of its pages, without rows
+ * @param pages the number of pages so far
+ * @param last the key of the last row that was moved into a page
+ * @param isComplete whether all rows have been moved
+ */
+public record SetAsideReplica(
+    Arc range, BackupMessage.Content header, long pages, Optional<String> last, boolean isComplete)
+    implements Message {}

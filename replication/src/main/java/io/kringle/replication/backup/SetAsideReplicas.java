@@ -1,0 +1,171 @@
+package io.kringle.replication.backup;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
+import io.kringle.spi.BackupService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the data of replicas that returned after their range was declared empty, until an operator
+ * discards it. It may be the only copy. The rows move from the records into backup pages, which are
+ * stored as the log of an unused arc number, so that the node can replicate the range again.
+ *
+ * <p>Invariant: after every batch, each row is in the records or in a page. No replica is created
+ * in a range whose rows are still being moved.
+ */
+public final class SetAsideReplicas {
+  private static final int PAGE_BYTES = 128 * 1024;
+
+  private final ReplicationContext node;
+  private final Map<Long, SetAsideReplica> byNumber = new TreeMap<>();
+
+  public SetAsideReplicas(ReplicationContext node) {
+    this.node = node;
+  }
+
+  /** Registers a stored description, and moves the remaining rows. */
+  public void restore(long number, SetAsideReplica replica) {
+    byNumber.put(number, replica);
+    if (!replica.isComplete()) {
+      node.world.after(Duration.ZERO, () -> movePage(number, replica));
+    }
+  }
+
+  /** Takes over the records of a replica, in the batch that removes it. */
+  public void add(Replica removed, ArcStorage.Batch batch) {
+    Arc range = removed.range();
+    BackupMessage.Content header = BackupSnapshots.header(removed);
+    if (node.storage.scan(range, Optional.empty(), 1).isEmpty()) {
+      return;
+    }
+    long number = node.world.random().nextLong();
+    SetAsideReplica replica = new SetAsideReplica(range, header, 0, Optional.empty(), false);
+    batch.putMeta(number, Bytes.of(node.codec.encode(replica)));
+    restore(number, replica);
+  }
+
+  private void movePage(long number, SetAsideReplica before) {
+    ArcStorage.Batch batch = node.storage.batch();
+    Optional<ArcStorage.RecordKey> last = before.last().map(StorageKeys::of);
+    List<ArcStorage.StoredRecord> chunk = node.storage.scan(before.range(), last, PAGE_BYTES);
+    List<BackupMessage.Row> rows = new ArrayList<>();
+    for (ArcStorage.StoredRecord each : chunk) {
+      Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
+      if (value.isEmpty()) {
+        node.counters.damaged++;
+      } else if (!StorageKeys.isDisposable(each.id(), each.key())) {
+        rows.addAll(BackupRows.of(last, each, value.get()));
+        last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
+      }
+      node.keyIndex.removeRecord(batch, each.id(), each.key());
+    }
+
+    SetAsideReplica after =
+        new SetAsideReplica(
+            before.range(),
+            before.header(),
+            before.pages() + 1,
+            last.map(ArcStorage.RecordKey::key),
+            chunk.isEmpty());
+    batch.putLog(number, after.pages(), Bytes.of(node.codec.encode(before.header().with(rows))));
+    batch.putMeta(number, Bytes.of(node.codec.encode(after)));
+    // After a failed write, the storage accepts no further batch until the node restarts.
+    node.storage.commit(
+        batch,
+        result -> {
+          if (result.isOk()) {
+            restore(number, after);
+          }
+        });
+  }
+
+  /** Whether rows of the range are still being moved. */
+  public boolean occupies(Arc range) {
+    return byNumber.values().stream()
+        .anyMatch(each -> !each.isComplete() && each.range().overlaps(range));
+  }
+
+  /** Returns the range of each replica, by number. */
+  public Map<Long, Arc> ranges() {
+    Map<Long, Arc> ranges = new TreeMap<>();
+    byNumber.forEach((number, replica) -> ranges.put(number, replica.range()));
+    return ranges;
+  }
+
+  /**
+   * Returns a page of a partial backup: the pages of the replica, and then all other ids as
+   * missing.
+   */
+  public Result<BackupService.Page> read(long number, Optional<String> cursor) {
+    return find(number)
+        .then(
+            replica -> {
+              long index =
+                  cursor
+                      .map(text -> text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0)
+                      .orElse(1L);
+              return index >= 1 && index <= lastIndex(replica)
+                  ? Result.ok(page(number, replica, index))
+                  : Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed");
+            });
+  }
+
+  private static long lastIndex(SetAsideReplica replica) {
+    return replica.pages() + (replica.range().isCircle() ? 0 : 1);
+  }
+
+  private BackupService.Page page(long number, SetAsideReplica replica, long index) {
+    String from = replica.range().from().toString();
+    String to = replica.range().to().toString();
+    if (index > replica.pages()) {
+      return new BackupService.Page(to, from, true, true, true, new byte[0], Optional.empty());
+    }
+    byte[] content = node.storage.log(number, index, index, PAGE_BYTES).get(0).entry().array();
+    Optional<String> next =
+        index < lastIndex(replica) ? Optional.of(Long.toString(index + 1)) : Optional.empty();
+    return new BackupService.Page(
+        from, to, index == 1, index == replica.pages(), false, content, next);
+  }
+
+  /** Deletes a replica's pages. */
+  public void discard(long number, Consumer<Result<Void>> done) {
+    find(number)
+        .proceed(
+            done,
+            replica -> {
+              byNumber.remove(number);
+              ArcStorage.Batch batch = node.storage.batch();
+              batch.removeLog(number, 1, replica.pages());
+              batch.removeMeta(number);
+              node.storage.commit(batch, done);
+            });
+  }
+
+  private Result<SetAsideReplica> find(long number) {
+    SetAsideReplica replica = byNumber.get(number);
+    if (replica == null) {
+      return Result.failed(
+          Failure.Kind.INVALID,
+          "this node has set aside no replica %016x; 'kringle status' names the node that has"
+              .formatted(number));
+    }
+    return replica.isComplete()
+        ? Result.ok(replica)
+        : Result.failed(
+            Failure.Kind.UNAVAILABLE, "the replica is still being set aside; retry later");
+  }
+}

@@ -1,0 +1,62 @@
+package io.kringle.replication.context;
+
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingView;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Tracks which nodes of this node's Raft groups are alive, according to the ring. The ring forgets
+ * a dead node after seconds, but a group depends on a member until it is replaced. So this class
+ * remembers dead nodes for as long as they are members.
+ *
+ * <p>Invariant: {@code dead} holds peers that failed or left and were not seen since; after {@link
+ * #retainOnly} all of them are members of a local group.
+ */
+public final class MemberLiveness {
+  private final RingView ring;
+  private final Map<Id, Peer> dead = new TreeMap<>();
+
+  MemberLiveness(RingView ring) {
+    this.ring = ring;
+  }
+
+  public void markLost(Peer peer) {
+    dead.put(peer.id(), peer);
+  }
+
+  public void markAlive(Peer peer) {
+    dead.remove(peer.id());
+  }
+
+  public void retainOnly(Predicate<Peer> members) {
+    dead.values().removeIf(members.negate());
+  }
+
+  /** Whether the ring monitors this member, so that its failure would be detected. */
+  public boolean isWatched(Peer member) {
+    return Configuration.same(member, ring.self()) || leaf(member).isPresent();
+  }
+
+  private Optional<Peer> leaf(Peer member) {
+    return ring.leafSet().find(member.id()).filter(each -> Configuration.same(each, member));
+  }
+
+  /**
+   * Whether a member is presumed alive. A member outside the leaf set is dead if the leaf set is
+   * the whole ring, and otherwise alive unless it was found dead.
+   */
+  public boolean isReachable(Peer member) {
+    if (isWatched(member)) {
+      return true;
+    }
+    return !dead.containsKey(member.id())
+        && !ring.isFailed(member.id())
+        && !ring.leafSet().contains(member.id())
+        && !ring.leafSet().isWholeRing();
+  }
+}

@@ -1,5 +1,0 @@
-/** Raft consensus for one arc: elections, log replication, membership changes and splits. */
-@NullMarked
-package io.kringle.replication.internal.consensus;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Snapshot transfers, and the audits that find and repair a divergent replica. */
-@NullMarked
-package io.kringle.replication.internal.transfer;
-
-import org.jspecify.annotations.NullMarked;

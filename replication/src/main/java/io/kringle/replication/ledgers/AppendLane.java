@@ -1,0 +1,129 @@
+package io.kringle.replication.ledgers;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.requests.ClientOperation;
+import io.kringle.replication.requests.OperationClient;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Sends this node's appends to one ledger (an append-only log) in batches, in order. Items are sent
+ * at the end of their turn, but only one request is in flight: any request may be lost, rejected or
+ * misdirected, and a second one would then overtake it.
+ *
+ * <p>Each batch is one {@link ClientOperation}, which is retried as a whole; the leader skips the
+ * items that it has already appended.
+ */
+final class AppendLane {
+  /** Limits a batch, whose first item may exceed the bytes. The leader deduplicates 1 024 items. */
+  private static final int MAX_ITEMS = 512;
+
+  private static final int MAX_BYTES = 256 * 1024;
+
+  /**
+   * A batch fails at the deadline of its first item, so the others lose at most this fraction of
+   * their timeout. A lane falls behind if a request takes longer than that fraction.
+   */
+  private static final int PARTS = 4;
+
+  private final OperationClient client;
+  private final LedgerName ledger;
+  private final long togetherNanos;
+  private final Runnable emptied;
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private boolean isInFlight;
+  private boolean isTouched;
+
+  private record Waiting(
+      OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {}
+
+  /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
+  AppendLane(OperationClient client, LedgerName ledger, Duration timeout, Runnable emptied) {
+    this.client = client;
+    this.ledger = ledger;
+    this.togetherNanos = timeout.dividedBy(PARTS).toNanos();
+    this.emptied = emptied;
+  }
+
+  /**
+   * Queues an item until {@link #endTurn}; returns whether it is the first of this turn. Deadlines
+   * must not decrease.
+   */
+  boolean add(OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
+    waiting.add(new Waiting(op, payload, deadline, done));
+    boolean isFirst = !isTouched;
+    isTouched = true;
+    return isFirst;
+  }
+
+  void endTurn() {
+    isTouched = false;
+    send();
+    checkEmpty();
+  }
+
+  private void send() {
+    if (waiting.isEmpty() || isInFlight) {
+      return;
+    }
+    isInFlight = true;
+    List<Waiting> items = next();
+    List<OpId> ops = items.stream().map(Waiting::op).toList();
+    List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
+    LedgerMessage.Add add =
+        new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
+    String token = client.node.callers.ofRequest.apply(add);
+    client.execute(
+        ledger.id(),
+        add.chargedTo(token),
+        items.get(0).deadline(),
+        result -> onReply(items, result));
+  }
+
+  /** Takes the next batch, of at least one item. */
+  private List<Waiting> next() {
+    List<Waiting> items = new ArrayList<>();
+    long until = waiting.element().deadline() + togetherNanos;
+    long bytes = 0;
+    Waiting next = waiting.peek();
+    while (next != null
+        && items.size() < MAX_ITEMS
+        && (items.isEmpty() || bytes + next.payload().size() <= MAX_BYTES)
+        && next.deadline() - until <= 0) {
+      bytes += next.payload().size();
+      items.add(waiting.remove());
+      next = waiting.peek();
+    }
+    return items;
+  }
+
+  private void onReply(List<Waiting> items, Result<ClientMessage.Reply> result) {
+    isInFlight = false;
+    if (result instanceof Result.Ok<ClientMessage.Reply> ok
+        && ok.value() instanceof DataReply.WriteAllReply all
+        && all.each().size() == items.size()) {
+      for (int i = 0; i < items.size(); i++) {
+        items.get(i).done().accept(Result.ok(all.each().get(i)));
+      }
+    } else {
+      items.forEach(item -> item.done().accept(result));
+    }
+    send();
+    checkEmpty();
+  }
+
+  private void checkEmpty() {
+    if (!isTouched && waiting.isEmpty() && !isInFlight) {
+      emptied.run();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.kringle.replication.ledgers;
+
+import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
+import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.Records;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.DataReply.Added;
+import io.kringle.replication.messages.DataReply.NotNext;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Id;
+import io.kringle.routing.SentOnce;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A request or reply of an operation on a ledger (a replicated append-only log). */
+public sealed interface LedgerMessage extends ClientMessage {
+  /** A request for one ledger. */
+  interface ByName {
+    LedgerName name();
+
+    default Id ledger() {
+      return name().id();
+    }
+  }
+
+  /**
+   * Appends consecutive items to a ledger. The reply is {@link DataReply.WriteAllReply}, or a
+   * rejection, after which the origin retries all items.
+   *
+   * @param ops one operation id per payload
+   * @param at the required number of the first item, or {@link #ANYWHERE}
+   * @param born a lower bound of the arc's log index at the first attempt of any item
+   * @param token the {@linkplain Grant#label label} of the token for which a member sends it
+   */
+  record Add(
+      LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born, String token)
+      implements LedgerMessage, ByName, Mutation, SentOnce {
+    public static final long ANYWHERE = 0;
+
+    public Add {
+      Ranges.notNegative("an item number", at);
+      Ranges.notNegative("an index", born);
+      ops = List.copyOf(ops);
+      payloads = List.copyOf(payloads);
+      FieldRanges.items(ops, payloads);
+      Grant.checkLabel(token);
+    }
+
+    /** Creates a request in the sender's own name. */
+    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born) {
+      this(name, ops, payloads, at, born, FairShare.ANONYMOUS);
+    }
+
+    /** Returns this request in the name of a token. */
+    public Add chargedTo(String label) {
+      return label.equals(token) ? this : new Add(name, ops, payloads, at, born, label);
+    }
+
+    @Override
+    public Add bornAt(long applied) {
+      return new Add(name, ops, payloads, at, Math.max(born, applied), token);
+    }
+
+    /** Returns the reply that rejects all items for good. */
+    public Reply refusal() {
+      return new DataReply.WriteAllReply(Collections.nCopies(ops.size(), new NotNext()));
+    }
+
+    /** Returns the size of the payloads. */
+    public int bytes() {
+      return FieldRanges.bytes(payloads);
+    }
+  }
+
+  /** Carries appends to several ledgers, which succeed or fail separately. */
+  record AddAll(List<Add> adds) implements LedgerMessage, SentOnce {
+    public AddAll {
+      Ranges.within("the number of appends", adds.size(), 1, Records.MAX_BATCH);
+      adds = List.copyOf(adds);
+    }
+  }
+
+  /** For each append of an {@link AddAll}, the results of its items, or one rejection. */
+  record AddAllReply(List<List<MutationReply>> each) implements LedgerMessage, Reply {
+    public AddAllReply {
+      each = each.stream().map(List::copyOf).toList();
+    }
+
+    /** Combines the replies that the appends would get alone. */
+    public static AddAllReply of(Reply... replies) {
+      return new AddAllReply(
+          Stream.of(replies)
+              .map(
+                  one ->
+                      one instanceof DataReply.WriteAllReply all
+                          ? all.each()
+                          : List.of((MutationReply) one))
+              .toList());
+    }
+
+    /** Returns the reply that an append would get alone. */
+    public Reply get(int append) {
+      List<MutationReply> results = each.get(append);
+      boolean isRejection =
+          results.size() == 1
+              && !(results.get(0) instanceof Added || results.get(0) instanceof NotNext);
+      return isRejection ? results.get(0) : new DataReply.WriteAllReply(results);
+    }
+  }
+
+  /** Requests the items of a ledger after a sequence number. */
+  record ReadLedger(LedgerName name, long after) implements LedgerMessage, ByName, SentOnce {
+    public ReadLedger {
+      Ranges.notNegative("an item number", after);
+    }
+  }
+
+  /** Sets the retention of a ledger, and trims items below {@code before}. Idempotent. */
+  record Retain(OpId op, LedgerName name, Retention retention, long before)
+      implements LedgerMessage, ByName, Mutation {
+    public Retain {
+      Ranges.notNegative("an item number", before);
+    }
+
+    @Override
+    public Retain bornAt(long applied) {
+      return this;
+    }
+  }
+
+  /** Requests the summary of a ledger. */
+  record DescribeLedger(LedgerName name) implements LedgerMessage, ByName, SentOnce {}
+
+  /** The reply to {@link DescribeLedger}. */
+  record LedgerSummary(Ledgers.Summary summary) implements LedgerMessage, Reply {
+    public LedgerSummary {
+      Ranges.number("an item number", summary.first());
+      Ranges.number("an item number", summary.last());
+    }
+  }
+
+  /** Confirms the new retention. */
+  record Retained(Retention retention) implements LedgerMessage, Reply {}
+
+  /** The reply to {@link ReadLedger}. */
+  record LedgerPage(long first, long last, List<Bytes> payloads, LedgerEpochs epochs)
+      implements LedgerMessage, Reply {
+    public LedgerPage {
+      Ranges.atLeast("the sequence number of the log's oldest item", 1, first);
+      Ranges.number("the sequence number of the log's oldest item", first);
+      Ranges.number("an item number", last);
+      payloads = List.copyOf(payloads);
+    }
+
+    public static LedgerPage of(Ledgers.Page page) {
+      return new LedgerPage(
+          page.first(),
+          page.last(),
+          page.items().stream().map(Ledgers.Item::payload).toList(),
+          page.epochs());
+    }
+
+    /** Returns the page for a request that started after this number. */
+    public Ledgers.Page page(long after) {
+      List<Ledgers.Item> items = new ArrayList<>();
+      long next = Math.max(first, after + 1);
+      for (Bytes payload : payloads) {
+        if (next <= last) {
+          items.add(new Ledgers.Item(next++, payload));
+        }
+      }
+      return new Ledgers.Page(first, last, items, epochs);
+    }
+
+    @Override
+    public long valueBytes() {
+      return payloads.stream().mapToLong(Bytes::size).sum();
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.kringle.replication.ledgers;
+
+import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds one page of results for a read of a ledger (an append-only log). It omits items that are
+ * past retention, but still stored because others of their batch are not.
+ */
+final class LedgerPageBuilder {
+  private static final int MAX_BYTES = 256 * 1024;
+
+  /** The approximate size of an item in a message, without its payload. */
+  private static final int OVERHEAD = 16;
+
+  private final LedgerHead head;
+  private final LedgerEpochs epochs;
+  private final long now;
+  private final List<Ledgers.Item> items = new ArrayList<>();
+  private long first;
+  private long next;
+  private long bytes;
+  private boolean isFull;
+
+  LedgerPageBuilder(LedgerHead head, long after, long now, int epoch) {
+    this.epochs = head.epochsIn(epoch);
+    this.head = head;
+    this.now = now;
+    this.first = head.first();
+    this.next = Math.max(head.first(), after + 1);
+  }
+
+  long next() {
+    return next;
+  }
+
+  boolean wantsMore() {
+    return !isFull && next <= head.last();
+  }
+
+  /** Adds a batch from the next item on, or nothing if the batch does not fit. */
+  void add(LedgerItems some) {
+    long size = some.bytes() + (long) OVERHEAD * some.ops().size();
+    if (!items.isEmpty() && bytes + size > MAX_BYTES) {
+      isFull = true;
+      return;
+    }
+    bytes += size;
+    long begin = some.begin();
+    long sequence = some.first();
+    for (Bytes payload : some.payloads()) {
+      if (sequence == next) {
+        next++;
+        if (items.isEmpty() && isBeyond(sequence, begin, some.time())) {
+          first = next;
+        } else {
+          items.add(new Ledgers.Item(sequence, payload));
+        }
+      }
+      begin += payload.size();
+      sequence++;
+    }
+    bytes = items.isEmpty() ? 0 : bytes;
+  }
+
+  private boolean isBeyond(long sequence, long begin, long time) {
+    Retention bounds = head.retention();
+    return head.last() - sequence >= bounds.items()
+        || (head.total() - begin > bounds.bytes() && sequence != head.last())
+        || now - time > bounds.age().toMillis();
+  }
+
+  Ledgers.Page build() {
+    return new Ledgers.Page(first, head.last(), items, epochs);
+  }
+}

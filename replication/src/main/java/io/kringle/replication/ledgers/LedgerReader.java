@@ -1,0 +1,127 @@
+package io.kringle.replication.ledgers;
+
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.Records;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.ring.Id;
+import java.util.Optional;
+
+/** Reads append-only logs from the local replica. Corrupt items are repaired, never returned. */
+public final class LedgerReader {
+  private final Replica replica;
+
+  private final StorageReader source;
+  private final WriteBuffer stored;
+  private final boolean isDryRun;
+
+  public LedgerReader(Replica replica) {
+    this(replica, replica.node.storage, false);
+  }
+
+  private LedgerReader(Replica replica, StorageReader source, boolean isDryRun) {
+    this.replica = replica;
+    this.source = source;
+    this.stored = new WriteBuffer(source, replica.node.codec);
+    this.isDryRun = isDryRun;
+  }
+
+  /** Returns a reader that takes a missing batch for a cache miss, and reads ahead from there. */
+  public static LedgerReader dryRun(Replica replica, StorageReader source) {
+    return new LedgerReader(replica, source, true);
+  }
+
+  /** Returns a lower bound of the log index that all reads reflect. */
+  long applied() {
+    return replica.known();
+  }
+
+  /** Returns the head of a ledger; empty if it is corrupt. */
+  Optional<LedgerHead> head(Id ledger) {
+    return reportIfCorrupt(
+        ledger,
+        stored.stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE));
+  }
+
+  /**
+   * Returns the batch that contains a retained item; empty if it is corrupt. A batch is stored
+   * under its first item, so a read that starts within a batch searches backwards.
+   */
+  Optional<LedgerItems> items(Id ledger, LedgerHead head, long sequence) {
+    long lowest = Math.max(head.first(), sequence - Records.MAX_BATCH);
+    Optional<LedgerItems> found = Optional.empty();
+    boolean isDamaged = false;
+    for (long first = sequence; first >= lowest && found.isEmpty() && !isDamaged; first--) {
+      WriteBuffer.Found<LedgerItems> here =
+          stored.stored(LedgerItems.class, ledger, StorageKeys.ofItem(ledger, first));
+      isDamaged = here.isDamaged();
+      found = here.value();
+    }
+    Optional<LedgerItems> batch = found.filter(items -> items.last() >= sequence);
+    if (isDryRun && batch.isEmpty()) {
+      TrimReads.readAhead(source, ledger, sequence);
+    }
+    return reportIfCorrupt(ledger, batch);
+  }
+
+  private <T> Optional<T> reportIfCorrupt(Id ledger, Optional<T> found) {
+    if (found.isEmpty() && !isDryRun) {
+      replica.damaged(ledger);
+    }
+    return found;
+  }
+
+  /** Returns a page of retained items; empty if one is corrupt. */
+  public Optional<Ledgers.Page> page(Id ledger, long after) {
+    Optional<LedgerHead> found = head(ledger);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    LedgerHead head = found.get();
+    LedgerPageBuilder page =
+        new LedgerPageBuilder(
+            head, Math.min(after, head.last()), replica.clock.now(), replica.recoveries());
+    while (page.wantsMore()) {
+      Optional<LedgerItems> items = items(ledger, head, page.next());
+      if (items.isEmpty()) {
+        return Optional.empty();
+      }
+      page.add(items.get());
+    }
+    return Optional.of(page.build());
+  }
+
+  /** Returns the summary of a ledger; empty if an item is corrupt. */
+  Optional<Ledgers.Summary> summary(Id ledger, LedgerListeners listeners) {
+    return head(ledger).flatMap(head -> summary(ledger, head, listeners.audience(ledger)));
+  }
+
+  private Optional<Ledgers.Summary> summary(Id ledger, LedgerHead head, int audience) {
+    LedgerPageBuilder page =
+        new LedgerPageBuilder(head, 0, replica.clock.now(), replica.recoveries());
+    long bytes = 0;
+    while (page.wantsMore() && page.build().items().isEmpty()) {
+      Optional<LedgerItems> batch = items(ledger, head, page.next());
+      if (batch.isEmpty()) {
+        return Optional.empty();
+      }
+      page.add(batch.get());
+      bytes = head.total() - batch.get().begin() - batch.get().bytes();
+    }
+    Ledgers.Page oldest = page.build();
+    bytes += oldest.items().stream().mapToLong(item -> item.payload().size()).sum();
+    return Optional.of(
+        new Ledgers.Summary(
+            head.first(),
+            oldest.first(),
+            head.last(),
+            bytes,
+            head.retention(),
+            audience,
+            oldest.epochs()));
+  }
+}

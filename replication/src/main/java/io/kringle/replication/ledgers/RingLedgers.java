@@ -1,0 +1,200 @@
+package io.kringle.replication.ledgers;
+
+import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.requests.LeaderCache;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.requests.OperationServer;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Lets callers on this node use replicated append-only logs, wherever they are stored. */
+public final class RingLedgers implements Ledgers {
+  private final ReplicationContext node;
+  private final OperationClient client;
+  private final OperationServer server;
+  private final LedgerServer ledgers;
+  private final AppendBundler bundler;
+  private final AppendQueue queue;
+  private final long session;
+  private long operations;
+
+  public RingLedgers(OperationClient client) {
+    this.node = client.node;
+    this.client = client;
+    this.server = client.server;
+    this.ledgers = new LedgerServer(server);
+    this.bundler = new AppendBundler(client);
+    this.queue = new AppendQueue(client, bundler);
+    this.session = node.world.random().nextLong();
+  }
+
+  /** Registers the state machine, the leader and the requests. */
+  public void register() {
+    ledgers.register();
+    client.sendVia(LedgerMessage.Add.class, bundler::send);
+  }
+
+  private OpId nextOperation() {
+    return new OpId(session, operations++);
+  }
+
+  @Override
+  public void append(
+      LedgerName ledger,
+      Optional<String> once,
+      Bytes payload,
+      Duration timeout,
+      Consumer<Result<Appended>> done) {
+    OpId operation = once.map(key -> OpId.named(ledger.id(), key)).orElseGet(this::nextOperation);
+    if (isItem(payload, done)) {
+      queue.add(
+          ledger,
+          operation,
+          payload,
+          timeout,
+          result -> done.accept(result.then(reply -> appended(LedgerMessage.Add.ANYWHERE, reply))));
+    }
+  }
+
+  @Override
+  public void appendAt(
+      LedgerName ledger,
+      long sequence,
+      Bytes payload,
+      Duration timeout,
+      Consumer<Result<Appended>> done) {
+    if (isItem(payload, done)) {
+      client.execute(
+          ledger.id(),
+          new LedgerMessage.Add(ledger, List.of(nextOperation()), List.of(payload), sequence, 0),
+          timeout,
+          result -> done.accept(result.then(reply -> appended(sequence, onlyOne(reply)))));
+    }
+  }
+
+  /** Whether the payload is small enough; if not, {@code done} gets the failure. */
+  private boolean isItem(Bytes payload, Consumer<Result<Appended>> done) {
+    int max = ReplicationConfig.MAX_RECORD_BYTES;
+    boolean fits = payload.size() <= max;
+    if (!fits) {
+      client.fail(
+          done,
+          Failure.Kind.TOO_LARGE,
+          "the item to append has " + payload.size() + " bytes; the maximum is " + max);
+    }
+    return fits;
+  }
+
+  private static ClientMessage.Reply onlyOne(ClientMessage.Reply reply) {
+    return reply instanceof DataReply.WriteAllReply all && all.each().size() == 1
+        ? all.each().get(0)
+        : reply;
+  }
+
+  private static Result<Appended> appended(long at, ClientMessage.Reply reply) {
+    return reply instanceof DataReply.NotNext
+        ? Result.failed(
+            Failure.Kind.REFUSED,
+            at == LedgerMessage.Add.ANYWHERE
+                ? "the leader of the ledger has rejected the item as invalid"
+                : "cannot append at sequence number "
+                    + at
+                    + ": it is not the next free number of the ledger (append-only log)")
+        : OperationClient.as(
+            DataReply.Added.class,
+            added -> new Appended(added.sequence(), added.audience()),
+            reply);
+  }
+
+  @Override
+  public void read(LedgerName ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
+    client.call(
+        ledger.id(),
+        new LedgerMessage.ReadLedger(ledger, after),
+        timeout,
+        LedgerMessage.LedgerPage.class,
+        page -> page.page(after),
+        done);
+  }
+
+  @Override
+  public void retain(
+      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
+    trim(ledger, 0, retention, timeout, done);
+  }
+
+  @Override
+  public void describe(LedgerName ledger, Duration timeout, Consumer<Result<Summary>> done) {
+    client.call(
+        ledger.id(),
+        new LedgerMessage.DescribeLedger(ledger),
+        timeout,
+        LedgerMessage.LedgerSummary.class,
+        LedgerMessage.LedgerSummary::summary,
+        done);
+  }
+
+  @Override
+  public void trim(
+      LedgerName ledger,
+      long before,
+      Retention retention,
+      Duration timeout,
+      Consumer<Result<Retention>> done) {
+    client.call(
+        ledger.id(),
+        new LedgerMessage.Retain(nextOperation(), ledger, retention, before),
+        timeout,
+        LedgerMessage.Retained.class,
+        LedgerMessage.Retained::retention,
+        done);
+  }
+
+  @Override
+  public boolean leads(Id ledger) {
+    return server.groups.settled(ledger).isPresent();
+  }
+
+  @Override
+  public Duration ledFor(Id ledger) {
+    return server
+        .groups
+        .settled(ledger)
+        .map(leader -> leader.leadership.settledFor())
+        .orElse(Duration.ZERO);
+  }
+
+  @Override
+  public Optional<Peer> leader(Id ledger) {
+    return server.known(ledger).map(LeaderCache.Known::leader);
+  }
+
+  @Override
+  public Optional<Page> readLocal(Id ledger, long after) {
+    return ledgers.ledgerPage(ledger, after);
+  }
+
+  @Override
+  public boolean prefetchLocal(Id ledger, long after, Runnable then) {
+    return ledgers.prefetchLedger(ledger, after, then);
+  }
+
+  @Override
+  public void listen(Listener listener) {
+    ledgers.listeners.add(listener);
+  }
+}

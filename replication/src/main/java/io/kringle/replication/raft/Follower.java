@@ -1,0 +1,299 @@
+package io.kringle.replication.raft;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.io.Logs;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.ring.Arc;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/** Handles AppendEntries as a Raft follower (Ongaro, Ousterhout 2014, figure 2). */
+public final class Follower {
+  private static final Logger LOG = Logs.get(Follower.class);
+
+  /**
+   * A follower whose reads are slow acknowledges at most this many entries beyond its commit index.
+   * The leader then stops sending, so the log cannot grow without bound.
+   */
+  static final int MAX_LAG = 8_192;
+
+  private final Replica replica;
+  private final RoleTransitions roles;
+  private final LogApplier applier;
+  private final RecordConsistency consistency;
+
+  /** The log matches the leader's up to this index, in this term. */
+  private long verified;
+
+  /** The leader of this term has committed the log up to this index, which is verified. */
+  private long committed;
+
+  private long round;
+  private boolean replyDue;
+
+  /** The pressure in the last reply. */
+  private WritePressure reported = WritePressure.NONE;
+
+  public Follower(
+      Replica replica, RoleTransitions roles, LogApplier applier, RecordConsistency consistency) {
+    this.replica = replica;
+    this.roles = roles;
+    this.applier = applier;
+    this.consistency = consistency;
+  }
+
+  public void listen(MessageDispatcher inbox) {
+    inbox.on(LogMessage.Append.class, this::append);
+  }
+
+  /** Resets the state of the previous term, as the new leader may have another log. */
+  public void forgetTerm() {
+    verified = 0;
+    committed = 0;
+    round = 0;
+    replica.lease.termEnded();
+    replyDue = false;
+  }
+
+  private void append(Peer from, LogMessage.Append append) {
+    Optional<List<Entry>> entries = read(append);
+    if (entries.isEmpty()) {
+      LOG.warn("Ignoring Raft log entries from {} for {}: they cannot be decoded", from, replica);
+      return;
+    }
+    if (!acceptsLeader(from, append)) {
+      return;
+    }
+    replica.followTime(append.time());
+    replica.lease.grant(from, append.round(), append.lease());
+    applier.compaction.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
+    if (replica.isInstalling()) {
+      reply(from, false, LogMessage.AppendReply.NOTHING, append.round());
+      return;
+    }
+    Optional<Long> misfit = findConflict(append);
+    if (misfit.isPresent()) {
+      reply(from, false, misfit.get(), append.round());
+      return;
+    }
+    if (!arePossible(append.previous(), entries.get())) {
+      LOG.warn(
+          "Ignoring Raft log entries from {} for {}: they are not a valid continuation of this"
+              + " replica's log",
+          from,
+          replica);
+      return;
+    }
+    List<Entry> taken = acceptable(entries.get());
+    take(append, taken);
+    verified = Math.max(verified, append.previous() + taken.size());
+    round = Math.max(round, append.round());
+    replyDue = true;
+    consistency.committed(append.commit());
+    committed = Math.max(committed, Math.min(append.commit(), verified));
+    applier.commitLoaded(committed);
+    saved();
+  }
+
+  private boolean isBehind() {
+    return committed > replica.commit() && !replica.isInstalling();
+  }
+
+  /** Continues to commit after a load, and tells the leader what that has changed for it. */
+  public void loaded() {
+    if (isBehind()) {
+      long before = acknowledgeable();
+      applier.commitLoaded(committed);
+      replyDue |= !isBehind() || acknowledgeable() > before;
+      if (replica.isAlive()) {
+        saved();
+      }
+    }
+  }
+
+  /** Follows a leader of this term or a later one; otherwise replies with this term. */
+  public boolean acceptsLeader(Peer from, ReplicationMessage message) {
+    boolean leadsItself = message.term() == replica.term() && replica.isLeader();
+    if (leadsItself) {
+      LOG.warn(
+          "Ignoring a message from {}: it claims to lead {} in Raft term {}, but this node is the"
+              + " leader of that term",
+          from,
+          replica,
+          replica.term());
+    }
+    if (leadsItself || message.term() < replica.term()) {
+      reply(from, false, replica.log.last(), 0);
+      return false;
+    }
+    roles.follow(message.term(), Optional.of(from));
+    return true;
+  }
+
+  /** On a mismatch, returns the index before the conflicting term (Raft, section 5.3). */
+  private Optional<Long> findConflict(LogMessage.Append append) {
+    Log log = replica.log;
+    long previous = append.previous();
+    if (previous > log.last()) {
+      return Optional.of(log.last());
+    }
+    if (previous <= replica.commit() || log.termAt(previous) == append.previousTerm()) {
+      return Optional.empty();
+    }
+    long conflictingTerm = log.termAt(previous);
+    long hint = previous - 1;
+    while (hint > replica.commit() && log.termAt(hint) == conflictingTerm) {
+      hint--;
+    }
+    return Optional.of(hint);
+  }
+
+  /** Decodes all entries or none: input from a newer or faulty peer must not be half accepted. */
+  private Optional<List<Entry>> read(LogMessage.Append append) {
+    List<Entry> entries = new ArrayList<>(append.entries().size());
+    for (Bytes encoded : append.entries()) {
+      try {
+        if (!(replica.node.codec.decode(encoded.array()) instanceof Entry entry)
+            || !isValid(entry, append.term())) {
+          return Optional.empty();
+        }
+        entries.add(entry);
+      } catch (MalformedMessageException malformed) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(entries);
+  }
+
+  /**
+   * Whether the uncommitted entries are valid successors of {@code previous}. The log must match
+   * the leader's up to there.
+   */
+  private boolean arePossible(long previous, List<Entry> entries) {
+    long index = previous;
+    Configuration configuration = replica.configurations.asOf(Math.max(index, replica.commit()));
+    for (Entry entry : entries) {
+      index++;
+      if (index > replica.commit()) {
+        if (!isPossible(entry, configuration)) {
+          return false;
+        }
+        configuration = configuration.after(entry);
+      }
+    }
+    return true;
+  }
+
+  /** Whether a change can follow this configuration. */
+  private static boolean isPossible(Entry entry, Configuration configuration) {
+    Arc arc = configuration.arc();
+    if (entry instanceof Entry.CommitMerge merge) {
+      return new Arc(arc.from(), merge.to()).covers(arc)
+          && merge.generation() > configuration.generation()
+          && RecoveryFence.lineage(merge.generation())
+              == RecoveryFence.lineage(configuration.generation());
+    }
+    return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
+  }
+
+  /** Whether a leader of this term can have the entry in its log. */
+  private static boolean isValid(Entry entry, long term) {
+    boolean isOfMembers =
+        !(entry instanceof Entry.ChangeMembers change)
+            || Configuration.isValid(change.voters(), change.learners());
+    return entry.term() >= 0 && entry.term() <= term && isOfMembers;
+  }
+
+  /** Returns the entries before the first one that a full or stalled storage cannot take. */
+  private List<Entry> acceptable(List<Entry> entries) {
+    boolean isFull = replica.node.spaceLevel() == SpaceLevel.FULL;
+    boolean isStalled = replica.node.pressure.level() == WritePressure.STALLED;
+    int count = 0;
+    while (count < entries.size()
+        && !(isFull && entries.get(count).hasValue())
+        && !(isStalled && entries.get(count).changesRecords())) {
+      count++;
+    }
+    return entries.subList(0, count);
+  }
+
+  private void take(LogMessage.Append append, List<Entry> entries) {
+    Log log = replica.log;
+    for (int i = 0; i < entries.size(); i++) {
+      long index = append.previous() + 1 + i;
+      if (index <= replica.commit()) {
+        continue;
+      }
+      Entry entry = entries.get(i);
+      if (index <= log.last()) {
+        if (log.termAt(index) == entry.term()) {
+          continue;
+        }
+        replica.truncateFrom(index);
+      }
+      replica.append(entry, append.entries().get(i));
+    }
+  }
+
+  /** Sends one reply for all appends that have become durable. */
+  public void saved() {
+    if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
+      replyDue = false;
+      reply(replica.leader().get(), true, acknowledgeable(), round);
+    }
+  }
+
+  /** Tells a leader that knows of a higher pressure. It learns of a rise with the next reply. */
+  public void pressureFell() {
+    if (replica.node.pressure.level().isBelow(reported)) {
+      spaceChanged();
+    }
+  }
+
+  private long acknowledgeable() {
+    return isBehind() ? Math.min(verified, replica.commit() + MAX_LAG) : verified;
+  }
+
+  /** Tells the leader that the space level has changed. */
+  public void spaceChanged() {
+    if (replica.leader().isEmpty() || replica.isLeader()) {
+      return;
+    }
+    if (replica.isInstalling()) {
+      reply(replica.leader().get(), false, LogMessage.AppendReply.NOTHING, 0);
+    } else {
+      replyDue = true;
+      saved();
+    }
+  }
+
+  private void reply(Peer to, boolean accepted, long index, long ofRound) {
+    reported = replica.node.pressure.level();
+    replica.node.send(
+        to,
+        new LogMessage.AppendReply(
+            replica.arc,
+            replica.generation(),
+            replica.term(),
+            accepted,
+            index,
+            replica.commit(),
+            ofRound,
+            replica.node.spaceLevel() == SpaceLevel.OK,
+            Optional.empty(),
+            replica.lease.covers(ofRound),
+            !replica.isInstalling() && !replica.isRepairing(),
+            replica.node.spaceLevel() == SpaceLevel.FULL,
+            reported));
+  }
+}

@@ -1,0 +1,419 @@
+package io.kringle.replication.raft;
+
+import io.kringle.common.Timer;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.WritePressure;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Replicates and commits the log as the Raft leader, for one term. It is created at the election
+ * and dropped at the step-down. Other classes serve clients on top of it.
+ *
+ * <p>Invariant: nothing is served before this term's first entry is committed.
+ */
+public final class Leadership {
+  private static final Duration TICK = Duration.ofMillis(200);
+  private static final Duration LAZY_SEND_DELAY = Duration.ofMillis(5);
+  private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  public final ReadQueue reads;
+  public final Quorum members;
+  public final LeaderLease lease;
+  public final LeadershipTransfer transfer;
+  private final Replica replica;
+  private final ReplicationContext node;
+  private final RoleTransitions roles;
+  private final LogApplier applier;
+  private final RecordConsistency consistency;
+  private final Replicator replicator;
+  private final Placement placement;
+
+  /** Index of this term's first entry. */
+  private long ownStart;
+
+  private long ownTerm;
+
+  /** When the first entry of this term was applied. */
+  private long settledAt;
+
+  /** Since when pending work has made no progress; valid only while {@code busy}. */
+  private long busySince;
+
+  private boolean busy;
+
+  /** Whether a committed change is not persisted here yet, as {@link ChangeRollback} requires. */
+  private boolean recording;
+
+  private boolean over;
+  private Timer tick = Timer.NONE;
+  private Timer lazyTimer = Timer.NONE;
+
+  /** Chooses the members of the group, and its leader. */
+  public interface Placement {
+    /** Takes the next step, unless one is in flight. */
+    void step();
+
+    /** Whether the next step waits for a reply. */
+    boolean isWaiting();
+
+    /** Proposes a {@link ChangeRollback} of the pending change; returns whether one is possible. */
+    boolean tryRollBack();
+
+    public void end();
+  }
+
+  public Leadership(
+      Replica replica,
+      RoleTransitions roles,
+      LogApplier applier,
+      RecordConsistency consistency,
+      Function<MemberProgress, SnapshotTransfer> transfers,
+      Function<Leadership, Placement> placement) {
+    this.replica = replica;
+    this.reads = new ReadQueue(replica.node.callers::token);
+    this.node = replica.node;
+    this.roles = roles;
+    this.applier = applier;
+    this.consistency = consistency;
+    this.members = new Quorum(replica);
+    this.lease = new LeaderLease(replica, members, reads);
+    this.replicator = new Replicator(replica, applier, reads, lease, transfers);
+    this.transfer = new LeadershipTransfer(replica, members, lease);
+    this.placement = placement.apply(this);
+  }
+
+  public void begin() {
+    ownStart = replica.log.last() + 1;
+    ownTerm = replica.term();
+    members.followConfiguration();
+    replica.append(new Entry.Noop(replica.term()));
+  }
+
+  /** Whether everything that any leader has committed so far is applied. */
+  public boolean isCurrent() {
+    return !over && replica.applied() >= Math.max(replica.commit(), ownStart);
+  }
+
+  /** Returns the index of this term's first entry. */
+  public long ownStart() {
+    return ownStart;
+  }
+
+  /** Resets the progress of a member that has lost writes. */
+  public void forget(Peer member) {
+    members.progress(member).ifPresent(progress -> progress.forget(replica.log.last()));
+  }
+
+  /** Whether this leader may propose entries of its own. */
+  public boolean mayPropose() {
+    return !over
+        && isSettled()
+        && !transfer.isInFlight()
+        && !isMerging()
+        && members.mayReachMajority();
+  }
+
+  /** Whether a pending merge freezes the records. */
+  public boolean isMerging() {
+    return replica.configuration().merging().isPresent();
+  }
+
+  /**
+   * Polls the members that are out of space or under write pressure, in case their news is lost.
+   */
+  public void pollSpace() {
+    for (MemberProgress progress : members.others()) {
+      pace(progress);
+      boolean isLimited = !progress.hasSpace || progress.pressure != WritePressure.NONE;
+      if (isLimited && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
+        replicator.sendEmpty(progress);
+      }
+    }
+  }
+
+  private void pace(MemberProgress progress) {
+    progress.isPaced = members.mayPace(progress) && !transfer.isInFlight();
+    progress.catchingUp |= progress.isPaced && progress.match > 0;
+  }
+
+  // Commitment.
+
+  public boolean isSettled() {
+    return replica.applied() >= ownStart;
+  }
+
+  public Duration settledFor() {
+    return Duration.ofNanos(node.world.now() - settledAt);
+  }
+
+  /** Commits what a majority has, by an entry of this term (Raft, section 5.4.2); serves reads. */
+  public void advance() {
+    long candidate = members.agreed(progress -> progress.match, replica.log.durable());
+    if (candidate > replica.commit()
+        && replica.log.termAt(candidate) == replica.term()
+        && replica.loader.loadedUpTo() > replica.commit()) {
+      boolean settled = isSettled();
+      busySince = node.world.now();
+      members.reached(candidate);
+      applier.commitLoaded(candidate);
+      scheduleLazySend();
+      if (!over && !settled && isSettled()) {
+        settledAt = node.world.now();
+        node.world.report(
+            replica
+                .event("leader-elected")
+                .with("from", replica.range().from())
+                .with("to", replica.range().to())
+                .with("term", replica.term())
+                .with("members", replica.configuration().voters()));
+        consistency.committed(replica.commit());
+        reconcile();
+        node.leadershipChanged();
+      }
+    }
+    if (!over) {
+      lease.onReply();
+      long confirmed = members.agreed(progress -> progress.ackedRound, reads.round());
+      reads.serve(confirmed, replica.applied());
+    }
+  }
+
+  /** Continues to commit after a load. */
+  public void loaded() {
+    advance();
+    if (!over && replica.isAlive()) {
+      replica.touch();
+    }
+  }
+
+  private void scheduleLazySend() {
+    if (!over && lazyTimer == Timer.NONE) {
+      lazyTimer = node.world.after(LAZY_SEND_DELAY, this::sendPending);
+    }
+  }
+
+  /** Sends each member the entries and the commit index that it lacks. */
+  private void sendPending() {
+    lazyTimer = Timer.NONE;
+    for (MemberProgress progress : members.others()) {
+      replicator.sendEntries(progress);
+      if (progress.sentCommit < replica.commit()) {
+        replicator.sendEmpty(progress);
+      }
+    }
+  }
+
+  /** Sends the commit index to all members immediately. */
+  public void broadcastCommit() {
+    members.others().forEach(replicator::sendEmpty);
+  }
+
+  /** Probes a member, unless it was just sent something: its reply may trigger the next probe. */
+  public void probe(Peer member) {
+    progress(member)
+        .filter(progress -> node.world.now() - progress.sentAt >= PROBE_INTERVAL_NANOS)
+        .ifPresent(replicator::sendEmpty);
+  }
+
+  /** Requests a new round of replies from all members; returns its number. */
+  public long startRound() {
+    replica.touch();
+    return reads.wantRound();
+  }
+
+  public boolean hasReplied(Peer member, long round) {
+    return progress(member).filter(progress -> progress.ackedRound >= round).isPresent();
+  }
+
+  public void sendHeartbeat(Peer from) {
+    progress(from).ifPresent(replicator::sendEmpty);
+  }
+
+  // Members.
+
+  public Optional<MemberProgress> progress(Peer peer) {
+    return members.progress(peer);
+  }
+
+  public void appended(Peer from, LogMessage.AppendReply reply) {
+    if (reply.index() <= replica.log.last()) {
+      onReply(from, reply, progress -> replicator.onAppendReply(progress, reply));
+    }
+  }
+
+  public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
+    onReply(from, reply, progress -> replicator.received(progress, reply));
+  }
+
+  private void onReply(Peer from, ReplicationMessage reply, Consumer<MemberProgress> update) {
+    if (reply.term() == replica.term()) {
+      progress(from).ifPresent(update.andThen(this::proceed));
+    }
+  }
+
+  private void proceed(MemberProgress progress) {
+    pace(progress);
+    advance();
+    if (!over && replica.isAlive()) {
+      if (replica.configuration().learns(progress.peer) || placement.isWaiting()) {
+        reconcile();
+      }
+      replica.touch();
+    }
+  }
+
+  /** Proposes a change of members or range. No other change may be in flight. */
+  public void change(Entry entry) {
+    replica.append(entry);
+    members.followConfiguration();
+    lease.membersChanged();
+  }
+
+  /**
+   * Notifies the removed members of a committed change. The next change may follow once this node
+   * has persisted the commit.
+   */
+  public void membersChanged(Configuration before) {
+    Configuration now = replica.configurations.applied();
+    if (!before.voters().equals(now.voters())) {
+      // The transfers report on learners.
+      node.world.report(
+          replica
+              .event("arc-members")
+              .with("generation", now.generation())
+              .with("members", now.voters()));
+    }
+    for (Peer peer : before.members()) {
+      replica.notifyRemoved(peer, before.generation());
+    }
+    recording = true;
+    replica.whenSaved(this::recorded);
+  }
+
+  private void recorded() {
+    recording = false;
+    reconcile();
+  }
+
+  /** Restores the previous voters, who have elected this node for that purpose. */
+  public void rollBack() {
+    placement.tryRollBack();
+  }
+
+  /** Compares the group with the ring, and takes the next step to match it. */
+  public void reconcile() {
+    if (!over && isSettled() && !recording && !transfer.isInFlight() && node.ring.isActive()) {
+      placement.step();
+    }
+  }
+
+  /** Whether the arc keeps an up-to-date majority without {@code member}. */
+  public boolean canSpare(Peer member) {
+    return isSettled() && members.canSpare(member);
+  }
+
+  /** Catches up a member that is back from an absence, from the log if possible. */
+  public void returned(Peer member) {
+    progress(member)
+        .ifPresent(
+            progress -> {
+              progress.catchingUp = progress.match > 0;
+              replicator.probe(progress);
+              replica.touch();
+            });
+  }
+
+  /** Returns the index after which members that are catching up need the log. */
+  public long needed(long inherited) {
+    return members.needed(inherited);
+  }
+
+  // Time.
+
+  public void turnEnded() {
+    if (reads.startRound()) {
+      lease.roundBegun();
+    }
+    replicate();
+    transfer.advance();
+    boolean working = isWorking();
+    if (working && !busy) {
+      busySince = node.world.now();
+    }
+    busy = working;
+    if (tick == Timer.NONE && (working || isOutstanding())) {
+      tick = node.world.after(TICK, this::ticked);
+    }
+    if (reads.isWaiting()) {
+      advance();
+    }
+  }
+
+  private void replicate() {
+    boolean mayWait = !transfer.isInFlight() && members.isPromptMajority();
+    for (MemberProgress progress : members.others()) {
+      if (mayWait && replicator.mayWait(progress)) {
+        scheduleLazySend();
+      } else {
+        replicator.sendEntries(progress);
+      }
+    }
+  }
+
+  private boolean isWorking() {
+    return replica.commit() < replica.log.last() || reads.isWaiting() || transfer.isInFlight();
+  }
+
+  private boolean isOutstanding() {
+    for (MemberProgress progress : members.others()) {
+      if (replicator.isOutstanding(progress)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void ticked() {
+    tick = Timer.NONE;
+    if (isWorking() && !hasActiveQuorum()) {
+      if (!placement.tryRollBack()) {
+        roles.follow(replica.term(), Optional.empty());
+        return;
+      }
+      busySince = node.world.now();
+    }
+    members.others().forEach(replicator::retry);
+    replica.touch();
+  }
+
+  /** CheckQuorum (Ongaro 2014, section 6.2): waiting callers should try another node. */
+  private boolean hasActiveQuorum() {
+    long timeout = ReplicationConfig.QUORUM_TIMEOUT.toNanos();
+    long now = node.world.now();
+    return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
+  }
+
+  /** Steps down. */
+  public void end() {
+    if (isSettled()) {
+      node.world.report(replica.event("leader-stepped-down").with("term", ownTerm));
+    }
+    over = true;
+    members.end();
+    placement.end();
+    transfer.end();
+    tick.cancel();
+    lazyTimer.cancel();
+  }
+}

@@ -1,0 +1,157 @@
+package io.kringle.replication.raft;
+
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WritePressure;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * Tracks the progress of all followers at the Raft leader, to tell what a majority has confirmed.
+ *
+ * <p>Invariant: exactly the other members of the newest configuration have a {@link
+ * MemberProgress}.
+ */
+public final class Quorum {
+  private final Replica replica;
+  private final ReplicationContext node;
+  private final Map<Id, MemberProgress> others = new TreeMap<>();
+
+  Quorum(Replica replica) {
+    this.replica = replica;
+    this.node = replica.node;
+  }
+
+  void followConfiguration() {
+    Configuration newest = replica.configuration();
+    for (MemberProgress progress : List.copyOf(others.values())) {
+      if (!newest.includes(progress.peer)) {
+        progress.endSnapshot();
+        others.remove(progress.peer.id());
+      }
+    }
+    for (Peer peer : newest.members()) {
+      if (!node.isSelf(peer)) {
+        others.computeIfAbsent(
+            peer.id(),
+            id -> new MemberProgress(peer, replica.log.last() + 1, node.world.now(), node.storage));
+      }
+    }
+  }
+
+  Collection<MemberProgress> others() {
+    return others.values();
+  }
+
+  Optional<MemberProgress> progress(Peer peer) {
+    return Optional.ofNullable(others.get(peer.id()))
+        .filter(progress -> Configuration.same(progress.peer, peer));
+  }
+
+  /** Returns the highest value that a majority of voters has reached; this node has {@code own}. */
+  long agreed(ToLongFunction<MemberProgress> value, long own) {
+    Configuration configuration = replica.configuration();
+    long[] values = new long[configuration.voters().size()];
+    for (int i = 0; i < values.length; i++) {
+      MemberProgress progress = others.get(configuration.voters().get(i).id());
+      values[i] = progress == null ? own : value.applyAsLong(progress);
+    }
+    Arrays.sort(values);
+    return values[values.length - configuration.majority()];
+  }
+
+  /** Whether the condition holds for a majority of voters; it holds for this node. */
+  boolean agree(Predicate<MemberProgress> condition) {
+    return agreed(progress -> condition.test(progress) ? 1 : 0, 1) == 1;
+  }
+
+  /** Marks the members that have {@code index} as prompt: they get new entries first. */
+  void reached(long index) {
+    others.values().forEach(progress -> progress.prompt = progress.match >= index);
+  }
+
+  /** Whether the live prompt members are a majority. */
+  boolean isPromptMajority() {
+    return agree(progress -> progress.prompt && !node.isGone(progress.peer));
+  }
+
+  /** Whether a majority of the voters is not known to be dead. */
+  public boolean mayReachMajority() {
+    Configuration configuration = replica.configuration();
+    List<Peer> voters = configuration.voters();
+    int alive = 0;
+    for (int i = 0; i < voters.size() && alive < configuration.majority(); i++) {
+      alive += node.isGone(voters.get(i)) ? 0 : 1;
+    }
+    return alive >= configuration.majority();
+  }
+
+  /** Whether a majority of voters is alive and caught up without {@code one}. */
+  boolean canSpare(Peer one) {
+    long last = replica.log.last();
+    long current =
+        replica.configuration().voters().stream()
+            .filter(voter -> !Configuration.same(one, voter))
+            .filter(voter -> node.isSelf(voter) || isCurrent(voter, last))
+            .count();
+    return current >= replica.configuration().majority();
+  }
+
+  private boolean isCurrent(Peer voter, long last) {
+    return node.stays(voter) && progress(voter).filter(each -> each.isCloseTo(last)).isPresent();
+  }
+
+  /** Whether this node and a majority can store values. */
+  public boolean haveSpace() {
+    return node.spaceLevel() == SpaceLevel.OK && agree(progress -> progress.hasSpace);
+  }
+
+  /** Whether the write pressure is below a level, here and at a live majority. */
+  public boolean arePressuresBelow(WritePressure limit) {
+    return node.pressure.level().isBelow(limit)
+        && agree(progress -> progress.pressure.isBelow(limit) && !node.isGone(progress.peer));
+  }
+
+  /** Whether a voter has a slow disk, and a majority that keeps up commits without it. */
+  boolean mayPace(MemberProgress member) {
+    return member.pressure == WritePressure.SLOW
+        && !node.pressure.isSlow()
+        && replica.configuration().votes(member.peer)
+        && replica.configurations.latestIndex() <= replica.commit()
+        && agree(other -> other.keepsUp() && other.match > 0 && node.stays(other.peer));
+  }
+
+  /** Returns whether every other member accepts new data. */
+  public boolean allHaveSpace() {
+    return others().stream().allMatch(MemberProgress::hasSpace);
+  }
+
+  /**
+   * Returns the index after which members that are catching up, or absent, need the log. An absent
+   * member with unknown progress needs all of it. {@code inherited} is the previous value.
+   */
+  long needed(long inherited) {
+    long oldest = Long.MAX_VALUE;
+    for (MemberProgress progress : others.values()) {
+      oldest = Math.min(oldest, progress.needed(inherited));
+      if (node.isAwaited(progress.peer)) {
+        long had = progress.match == 0 ? replica.log.base() : progress.match;
+        oldest = Math.min(oldest, had);
+      }
+    }
+    return oldest;
+  }
+
+  void end() {
+    others.values().forEach(MemberProgress::endSnapshot);
+  }
+}

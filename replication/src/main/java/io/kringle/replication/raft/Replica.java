@@ -1,0 +1,454 @@
+package io.kringle.replication.raft;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Epochs;
+import io.kringle.replication.context.Journal;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.messages.stored.RemovedReplica;
+import io.kringle.replication.messages.stored.RestoreMark;
+import io.kringle.replication.messages.stored.TombstoneWatermark;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Event;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Holds the state of one Raft server (Ongaro, Ousterhout 2014, figure 2) and its records. It makes
+ * no decisions; the other parts of the group change it.
+ *
+ * <p>Invariants: the term never decreases; one vote per term; applied ≤ commit ≤ last, and the
+ * first two only grow, except when a snapshot begins; a committed entry is never truncated.
+ */
+public final class Replica implements Journal.Writer {
+  public final ReplicationContext node;
+  public final long arc;
+  public final Log log;
+  public final Configurations configurations;
+  public final PastSplits splits;
+  public final ArcClock clock;
+  final LeaseGrant lease;
+  public final AppliedState state;
+  final EntryLoader loader;
+  private final Owner owner;
+  private final List<Runnable> whenSaved = new ArrayList<>();
+  private long term;
+  private Optional<Peer> vote;
+  private Optional<Peer> leader = Optional.empty();
+  private long commit;
+  private long applied;
+  private boolean installing;
+  private Optional<String> cursor;
+  private boolean repairing;
+  private boolean metaChanged;
+  private boolean alive = true;
+  private boolean broken;
+
+  /** Receives the storage events of a replica. */
+  public interface Owner {
+    void saved();
+
+    /** Called when the records of further entries are in memory, so that they can be committed. */
+    void loaded();
+
+    /** Called when this turn's changes have been submitted to the disk. */
+    void turnEnded();
+
+    /** Called when the disk has failed; the replica stays silent from then on. */
+    void failed();
+
+    /** Called when records in a part of the arc are corrupt. */
+    void damaged(Arc part);
+  }
+
+  public Replica(
+      ReplicationContext node,
+      long arc,
+      ArcMeta meta,
+      Owner owner,
+      List<Function<AppliedState, StateMachine>> machines) {
+    this.node = node;
+    this.arc = arc;
+    this.owner = owner;
+    this.log = new Log(arc, node.storage, node.codec, meta.base(), meta.baseTerm());
+    this.configurations = new Configurations(meta.applied(), meta.configuration());
+    this.splits = new PastSplits(meta.splits());
+    this.clock = new ArcClock(node.world, meta.time());
+    this.lease = new LeaseGrant(node.world);
+    this.state = new AppliedState(node.storage, node.codec, meta.watermark(), machines);
+    this.loader = new EntryLoader(this, owner::loaded);
+    this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
+    this.vote = meta.vote();
+    this.commit = meta.applied();
+    this.applied = meta.applied();
+    this.installing = meta.installing();
+    this.cursor = meta.cursor();
+  }
+
+  public void recover() {
+    log.recover();
+    for (long index = applied + 1; index <= log.last(); index++) {
+      configurations.appended(index, log.entry(index));
+    }
+    if (configuration().voters().size() > 1) {
+      lease.restarted();
+    }
+  }
+
+  public ArcMeta meta() {
+    return new ArcMeta(
+        configurations.applied(),
+        term,
+        vote,
+        log.base(),
+        log.baseTerm(),
+        applied,
+        installing,
+        cursor,
+        splits.all(),
+        state.watermark(),
+        clock.checkpoint());
+  }
+
+  /** Returns the applied range, so that all replicas switch ranges at the same entry. */
+  public Arc range() {
+    return configurations.applied().arc();
+  }
+
+  public Configuration configuration() {
+    return configurations.latest();
+  }
+
+  public long generation() {
+    return configurations.latest().generation();
+  }
+
+  // Terms.
+
+  public long term() {
+    return term;
+  }
+
+  public Optional<Peer> vote() {
+    return vote;
+  }
+
+  /** Returns the leader of this term, if known; possibly this node. */
+  public Optional<Peer> leader() {
+    return leader;
+  }
+
+  public boolean isLeader() {
+    return leader.filter(node::isSelf).isPresent();
+  }
+
+  /** Sets the leader, which is this node once it is elected. */
+  public void follow(Optional<Peer> newLeader) {
+    leader = newLeader;
+  }
+
+  public void enterTerm(long newTerm) {
+    term = newTerm;
+    vote = Optional.empty();
+    metaChanged();
+  }
+
+  public void voteFor(Peer candidate) {
+    vote = Optional.of(candidate);
+    metaChanged();
+  }
+
+  /** Adopts the leader's time. */
+  public void followTime(long time) {
+    if (clock.follow(term, time)) {
+      metaChanged();
+    }
+  }
+
+  /** Persists the exact time before the node stops. */
+  public void saveClock() {
+    clock.stopping();
+    metaChanged();
+  }
+
+  // The log.
+
+  public void append(Entry entry, Bytes bytes) {
+    log.add(entry, bytes);
+    configurations.appended(log.last(), entry);
+    touch();
+  }
+
+  public void append(Entry entry) {
+    append(entry, Bytes.of(node.codec.encode(entry)));
+  }
+
+  void truncateFrom(long index) {
+    if (index <= commit) {
+      throw new IllegalStateException(
+          this
+              + " was asked to remove a committed entry from its Raft log, which Raft forbids; the"
+              + " index is "
+              + index);
+    }
+    log.truncateFrom(index);
+    configurations.truncatedFrom(index);
+    loader.truncatedFrom(index);
+    touch();
+  }
+
+  public long commit() {
+    return commit;
+  }
+
+  public long applied() {
+    return applied;
+  }
+
+  /** Returns the entries of the log that are not applied yet. */
+  public Stream<Entry> unapplied() {
+    return LongStream.rangeClosed(applied + 1, log.last()).mapToObj(log::entry);
+  }
+
+  void committed(long index) {
+    commit = index;
+  }
+
+  public void applied(long index) {
+    applied = index;
+    log.applied(index);
+  }
+
+  /** Whether the arc has committed an entry of a later term, without a merge before it. */
+  public boolean hasOutlived(long older) {
+    boolean isMerged = false;
+    for (long index = applied + 1; index <= commit; index++) {
+      isMerged |= log.entry(index) instanceof Entry.CommitMerge;
+    }
+    return log.termAt(commit) > older && !isMerged;
+  }
+
+  /**
+   * Notifies a former member once its removal is committed; it then keeps only a {@link
+   * RemovedReplica}. Each generation has one committed configuration, so a different one of the
+   * same generation was never committed.
+   */
+  public void notifyRemoved(Peer peer, long itsGeneration) {
+    Configuration committed = configurations.applied();
+    if (committed.generation() >= itsGeneration
+        && !committed.includes(peer)
+        && !configuration().includes(peer)) {
+      node.send(
+          peer,
+          new MemberMessage.Removed(
+              arc, committed.generation(), term(), splits.all(), Optional.empty()));
+    }
+  }
+
+  /**
+   * Returns the index that callers may be given as their knowledge of the arc. An arc that waits
+   * for a merge advances only by elections, and the merged arc starts after its {@link
+   * Entry.PrepareMerge}, so later indexes are reused.
+   */
+  public long known() {
+    return configuration().merging().isPresent()
+        ? Math.min(applied, configurations.latestIndex())
+        : applied;
+  }
+
+  // The records.
+
+  public TombstoneWatermark watermark() {
+    return state.watermark();
+  }
+
+  /** Whether no record follows a chunk of a scan. */
+  public boolean isLastChunk(Arc scanned, List<ArcStorage.StoredRecord> chunk) {
+    return chunk.isEmpty()
+        || node.storage
+            .scan(scanned, Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
+            .isEmpty();
+  }
+
+  /** Returns how often the arc may have lost committed changes; a restore counts several times. */
+  public int recoveries() {
+    int recovered = RecoveryFence.recoveries(generation());
+    Optional<RestoreMark> restore = watermark().restore();
+    return restore.isPresent() ? recovered + restore.get().plan().recoveries() : recovered;
+  }
+
+  /** Returns the highest epochs that this arc has reached, or that another has reserved. */
+  public Epochs epochs() {
+    return new Epochs(Math.max(0, watermark().lastVersion(0)), recoveries())
+        .max(watermark().reserved());
+  }
+
+  /** Whether the replica is waiting for the rest of a snapshot. */
+  public boolean isInstalling() {
+    return installing;
+  }
+
+  /** Returns the key of the last installed record; empty if there is none yet. */
+  public Optional<String> cursor() {
+    return cursor;
+  }
+
+  /** Replaces all state with the header of a snapshot, whose records follow. */
+  public void reset(SnapshotMessage.InstallSnapshot offer) {
+    installing = true;
+    cursor = Optional.empty();
+    offer.splits().forEach(splits::add);
+    log.reset(offer.index(), offer.indexTerm());
+    loader.truncatedFrom(1);
+    configurations.reset(offer.index(), offer.configuration());
+    applied = offer.index();
+    commit = offer.index();
+    state.reset(offer.watermark());
+  }
+
+  public void installedTo(String key) {
+    cursor = Optional.of(key);
+  }
+
+  public void installed() {
+    installing = false;
+    cursor = Optional.empty();
+  }
+
+  /** Whether corrupt records are being repaired; nothing is applied meanwhile. */
+  public boolean isRepairing() {
+    return repairing;
+  }
+
+  public void repairing(boolean isInFlight) {
+    repairing = isInFlight;
+  }
+
+  /** Reports corrupt records in a part of the arc. */
+  public void damaged(Arc part) {
+    owner.damaged(part);
+  }
+
+  public void damaged(Id id) {
+    damaged(new Arc(id, id.next()));
+  }
+
+  // Storage.
+
+  /** Whether the replica is neither removed nor broken. */
+  @Override
+  public boolean isAlive() {
+    return alive && !broken;
+  }
+
+  /** Whether its disk has failed, so that it stays silent. */
+  public boolean isBroken() {
+    return broken;
+  }
+
+  public boolean isRetired() {
+    return !alive;
+  }
+
+  public void retire() {
+    alive = false;
+  }
+
+  void metaChanged() {
+    metaChanged = true;
+    touch();
+  }
+
+  /** Schedules this replica for the end of the turn. */
+  public void touch() {
+    node.journal.touch(this);
+  }
+
+  /** Runs {@code action} once all changes so far are durable, unless the replica ends first. */
+  public void whenSaved(Runnable action) {
+    whenSaved.add(action);
+    touch();
+  }
+
+  @Override
+  public boolean hasUnsaved() {
+    return metaChanged || !log.isSaved() || !whenSaved.isEmpty();
+  }
+
+  @Override
+  public Consumer<Result<Void>> save(ArcStorage.Batch batch) {
+    if (metaChanged) {
+      batch.putMeta(arc, Bytes.of(node.codec.encode(meta())));
+      metaChanged = false;
+    }
+    log.save(batch);
+    Log.SavePoint mark = log.savePoint();
+    List<Runnable> actions = List.copyOf(whenSaved);
+    whenSaved.clear();
+    return result -> saved(mark, actions, result);
+  }
+
+  /** Commits a batch together with this replica's pending changes. */
+  public void write(ArcStorage.Batch batch) {
+    metaChanged = true;
+    node.storage.commit(batch, save(batch));
+  }
+
+  private void saved(Log.SavePoint mark, List<Runnable> actions, Result<Void> result) {
+    checked(result);
+    if (isAlive()) {
+      log.durable(mark);
+      actions.forEach(Runnable::run);
+      owner.saved();
+    }
+  }
+
+  /** Stops the replica after a disk failure, as it might forget any further promise. */
+  public void checked(Result<Void> result) {
+    if (result instanceof Result.Failed<Void> failed && !broken) {
+      broken = true;
+      node.world.report(event("replica-failed").with("reason", failed.failure().message()));
+      owner.failed();
+    }
+  }
+
+  @Override
+  public void turnEnded() {
+    // Loads what the new entries will read while they are replicated.
+    loader.loadedUpTo();
+    owner.turnEnded();
+  }
+
+  /** Creates an event that names this arc. */
+  public Event event(String name) {
+    return Event.of(name).with("arc", "%016x".formatted(arc));
+  }
+
+  public void checkInvariants() {
+    log.checkInvariants(applied, commit);
+    configurations.latest().checkInvariants();
+    if (isLeader() && installing) {
+      throw new IllegalStateException(
+          this + " is the Raft leader while it installs a snapshot, which only a follower may do");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return String.format("arc %x %s at %s", arc, range(), node.self());
+  }
+}

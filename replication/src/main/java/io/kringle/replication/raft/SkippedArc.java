@@ -1,0 +1,72 @@
+package io.kringle.replication.raft;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.ring.Arc;
+import java.util.List;
+
+/**
+ * An arc created by a split or merge that this replica has missed. A snapshot, or the replica's
+ * removal, skipped that log entry.
+ *
+ * <p>A member of a split arc is a member of both halves, and either half may need its vote. If its
+ * log has the split, all earlier entries match (Raft's log matching), and it applies the split
+ * after all ({@link LogApplier#applyKnown}). Otherwise it creates the other half empty, to receive
+ * a snapshot. That is safe: it has made no promise there, as only the split would have added it.
+ * The same holds for merges.
+ *
+ * @param arc the arc's number
+ * @param meta the metadata of the new replica
+ */
+public record SkippedArc(long arc, ArcMeta meta) {
+  /** Returns those skipped halves of these committed splits that include this node. */
+  public static List<SkippedArc> of(Replica replica, List<PastSplit> splits) {
+    return halves(replica, splits).stream().filter(half -> half.isOf(replica.node)).toList();
+  }
+
+  /**
+   * Returns the skipped halves of these committed splits within the replica's range. A replica that
+   * was created after a split has never covered the other half.
+   */
+  public static List<SkippedArc> halves(Replica replica, List<PastSplit> splits) {
+    return splits.stream()
+        .filter(split -> split.index() > replica.applied())
+        .filter(split -> isPart(replica.range(), split.half().arc()))
+        .map(
+            split ->
+                new SkippedArc(
+                    PastSplit.numberOfHalf(replica.arc, split.index()),
+                    ArcMeta.awaitingSnapshot(split.half(), split.term())))
+        .toList();
+  }
+
+  public Arc range() {
+    return meta.configuration().arc();
+  }
+
+  /** Whether this node is a member, and has not been removed since. */
+  public boolean isOf(ReplicationContext node) {
+    Configuration members = meta.configuration();
+    return members.includes(node.self())
+        && node.removedReplicas.unknownTo(arc, members.generation()).isEmpty();
+  }
+
+  /** Whether a split can have taken these ids from a replica, which keeps its first id. */
+  private static boolean isPart(Arc range, Arc half) {
+    return range.covers(half) && range.canSplit(half.from());
+  }
+
+  /** Adds the metadata to the batch that removes or narrows the lagging replica. */
+  public void store(ReplicationContext node, ArcStorage.Batch batch) {
+    batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
+  }
+
+  /** Starts the replica, which may campaign immediately. */
+  public void begin(ReplicationContext node, boolean campaigns) {
+    node.replicas.begin(arc, meta, campaigns);
+  }
+}

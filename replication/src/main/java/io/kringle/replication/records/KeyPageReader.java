@@ -1,0 +1,131 @@
+package io.kringle.replication.records;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.KeyScan;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** Reads an arc's share of one page of a scan in key order, at the leader. */
+final class KeyPageReader {
+  private final Replica replica;
+  private final RecordMessage.ScanRequest request;
+  private final List<String> expired;
+  private final Arc ids;
+  private final int limit;
+  private final List<KeyScan.Listed> found = new ArrayList<>();
+  private final List<String> locked = new ArrayList<>();
+  private int count;
+
+  /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
+  KeyPageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
+    this.replica = replica;
+    this.request = request;
+    this.expired = expired;
+    Arc here = restOf(replica.range(), request.id());
+    this.ids = here.canSplit(request.to()) ? new Arc(here.from(), request.to()) : here;
+    this.limit = Math.min(request.limit(), KeyScan.MAX_LIMIT);
+  }
+
+  /** Returns the rest of the arc from {@code id} on, without wrapping around. */
+  private static Arc restOf(Arc arc, Id id) {
+    boolean wraps = arc.isCircle() || arc.to().compareTo(id) <= 0;
+    return new Arc(id, wraps ? Id.ZERO : arc.to());
+  }
+
+  /** Returns the page; empty if a record is corrupt. */
+  Optional<RecordMessage.KeyPage> page() {
+    KeyWalk walk = walk(this::list);
+    Optional<String> next = walk.run(request.prefix(), request.from());
+    return walk.isDamaged()
+        ? Optional.empty()
+        : Optional.of(new RecordMessage.KeyPage(found, count, ids.to(), next));
+  }
+
+  /** Reads what {@link #page} will read. */
+  void dryRun(StorageReader reader) {
+    long now = replica.clock.now();
+    walk((key, state) -> !state.isExpired(now)).dryRun(reader, request.prefix(), request.from());
+  }
+
+  private KeyWalk walk(BiPredicate<String, StoredState> each) {
+    boolean withValues = !request.keysOnly() && !request.countOnly();
+    KeyWalk walk =
+        new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
+    return request.withAlarms() ? walk.withAlarms() : walk;
+  }
+
+  /**
+   * Returns how many of the page's keys these ids rarely exceed: ids are hashes, so that number is
+   * binomial, and this is its mean plus at least two standard deviations.
+   */
+  private int share() {
+    double mean =
+        limit * (ids.isCircle() ? 1 : (ids.to().minus(ids.from()).high() >>> 1) * 0x1p-63);
+    return Math.min(limit, 1 + (int) (mean + 2 * Math.sqrt(mean)));
+  }
+
+  private boolean list(String key, StoredState state) {
+    long now = replica.clock.now();
+    if (state.isExpired(now)) {
+      expired.add(key);
+      return false;
+    }
+    if (state.intent().isPresent()) {
+      locked.add(key);
+    } else {
+      add(key, state.versioned(now));
+    }
+    return true;
+  }
+
+  private void add(String key, Versioned record) {
+    count++;
+    if (!request.countOnly()) {
+      Bytes value = request.keysOnly() ? Bytes.EMPTY : record.value().orElseThrow();
+      found.add(
+          new KeyScan.Listed(
+              key,
+              record.version(),
+              value,
+              record.contentType(),
+              record.timeToLive(),
+              record.fence()));
+    }
+  }
+
+  /** Returns the keys that the page omits because they have an intent. */
+  List<String> locked() {
+    return locked;
+  }
+
+  /** Completes the page with the replies to reads of the {@link #locked} keys. */
+  ClientMessage.Reply complete(RecordMessage.KeyPage page, List<ClientMessage.Reply> replies) {
+    for (int i = 0; i < replies.size(); i++) {
+      if (!(replies.get(i) instanceof DataReply.ReadReply record)) {
+        return replies.get(i);
+      }
+      if (record.value().isPresent()) {
+        add(locked.get(i), record.versioned());
+      }
+    }
+    found.sort(Comparator.comparing(KeyScan.Listed::key, KeyScan.ORDER));
+    // A value may have grown since the walk.
+    boolean fits =
+        found.size() <= 1
+            || found.stream().mapToLong(KeyScan.Listed::bytes).sum() <= ReadReplies.MAX_BYTES;
+    return fits
+        ? new RecordMessage.KeyPage(found, count, page.end(), page.next())
+        : new ClientMessage.Locked();
+  }
+}

@@ -1,0 +1,35 @@
+package io.kringle.replication.records;
+
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.records.RecordMessage.WriteRequest;
+
+/** Lets other work at an arc's leader, such as a transaction, delay or reject writes of records. */
+public interface RecordInterceptor {
+  /** Returns true if it takes over a write that is about to be proposed, to answer or retry it. */
+  boolean intercepts(Attempt write);
+
+  /** Called after a write has been passed to the log. */
+  default void proposed(WriteRequest write) {}
+
+  /** Called when a write has its outcome. */
+  default void decided(WriteRequest write) {}
+
+  /** Called with the state of a record whose intent has blocked a request. */
+  default void blocked(String key, StoredState state) {}
+
+  /** A write at the leader, before it is proposed. */
+  interface Attempt {
+    WriteRequest request();
+
+    /** Returns the time until which it may be held. */
+    long until();
+
+    void retry();
+
+    void reply(ClientMessage.Reply reply);
+
+    /** Replies that it has lost to a transaction. */
+    void contended();
+  }
+}

@@ -1,0 +1,73 @@
+package io.kringle.replication.records;
+
+import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WRITE;
+
+import io.kringle.Names;
+import io.kringle.common.access.Grant;
+import io.kringle.replication.Edit;
+import io.kringle.replication.records.RecordMessage.Read;
+import io.kringle.replication.records.RecordMessage.ReadAll;
+import io.kringle.replication.records.RecordMessage.ReadStale;
+import io.kringle.replication.records.RecordMessage.ScanRequest;
+import io.kringle.replication.records.RecordMessage.WriteAll;
+import io.kringle.replication.records.RecordMessage.WriteRequest;
+import io.kringle.ring.Requirement;
+import io.kringle.ring.Schema;
+import java.util.Optional;
+
+/**
+ * Declares what a client needs to read, write and scan records. A leader finds a record by its key
+ * alone, so the ids in a request cannot lead to another.
+ */
+public final class RecordPermissions {
+  private RecordPermissions() {}
+
+  public static void declare(Schema schema) {
+    schema
+        .allowFromClients(Read.class, read -> read(read.key()))
+        .allowFromClients(ReadStale.class, read -> read(read.key()))
+        .allowFromClients(
+            ReadAll.class, all -> Requirement.each(all.keys(), RecordPermissions::read))
+        .allowFromClients(ScanRequest.class, RecordPermissions::scan)
+        .allowFromClients(WriteRequest.class, RecordPermissions::write)
+        .allowFromClients(
+            WriteAll.class, all -> Requirement.each(all.writes(), RecordPermissions::write));
+  }
+
+  /** No token reads Kringle's own records. A client that needs no token is trusted with them. */
+  public static Requirement read(String keyOrPrefix) {
+    Requirement permitted = Requirement.key(keyOrPrefix, READ);
+    return sender -> sender.grant().equals(Grant.OPEN) ? Optional.empty() : permitted.check(sender);
+  }
+
+  /** A deletion by prefix lists its keys. Over HTTP, its cursor reveals them too. */
+  private static Requirement scan(ScanRequest scan) {
+    if (scan.withAlarms()) {
+      return Requirement.rule("for records that have a value", sender -> false);
+    }
+    Requirement read = read(scan.prefix());
+    return scan.keysOnly() && !scan.countOnly()
+        ? Requirement.key(scan.prefix(), READ, WRITE).or(read)
+        : read;
+  }
+
+  /** Whoever can write Kringle's own records can create an access token. */
+  private static Requirement write(WriteRequest request) {
+    Requirement write =
+        Requirement.rule(
+                "for keys outside " + Names.INTERNAL, sender -> !request.write().isInternal())
+            .and(Requirement.key(request.key(), WRITE));
+    if (request.write().is(Edit.Attach.class)) {
+      return Requirement.rule("for writes without an attachment", sender -> false);
+    }
+    if (request.write().is(Edit.Prepare.class)) {
+      // A leader that recovers the transaction writes to these keys on the client's behalf.
+      write =
+          write.and(
+              Requirement.each(request.write().relatedKeys(), key -> Requirement.key(key, WRITE)));
+    }
+    // The conflict of an update returns the record.
+    return request.update().isPresent() ? write.and(read(request.key())) : write;
+  }
+}

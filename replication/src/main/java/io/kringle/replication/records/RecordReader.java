@@ -1,0 +1,228 @@
+package io.kringle.replication.records;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
+import io.kringle.replication.KeyScan;
+import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.ReadQueue;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads records from the leader's replica, once it is confirmed to be still the leader. A read
+ * waits for the intent of its record. It needs no new confirmation afterwards, because every later
+ * state of the replica was current at some time during the read.
+ */
+public final class RecordReader {
+  /** Beyond this size of the pages that wait for intents, a scan must retry. */
+  private static final long MAX_WAITING_PAGE_BYTES = 8 << 20;
+
+  private final Replica replica;
+  private final ArcLeader leader;
+  private final List<RecordInterceptor> interceptors;
+  private final HeldRequests held;
+  private long waitingPageBytes;
+
+  RecordReader(ArcLeader leader, HeldRequests held, List<RecordInterceptor> interceptors) {
+    this.replica = leader.replica;
+    this.leader = leader;
+    this.interceptors = interceptors;
+    this.held = held;
+  }
+
+  void read(Id id, String key, Consumer<ClientMessage.Reply> done) {
+    read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, false, done);
+  }
+
+  void readAttached(Id id, RecordMessage.ReadAttached request, Consumer<ClientMessage.Reply> done) {
+    read(
+        id,
+        request.key(),
+        reply -> {
+          if (reply instanceof DataReply.ReadReply) {
+            // In the step of that reply, so the state is the same, and in the cache.
+            find(id, request.key(), done)
+                .map(
+                    state ->
+                        RecordMessage.AttachedReply.of(state, request.parts(), replica.clock.now()))
+                .ifPresent(done);
+          } else {
+            done.accept(reply);
+          }
+        });
+  }
+
+  /** Reads a record, and waits for its intent until a time. */
+  public void read(Id id, String key, long until, Consumer<ClientMessage.Reply> done) {
+    read(id, key, until, false, done);
+  }
+
+  /** Reads a record so that it sees all writes that were admitted before. */
+  public void readAfterLog(Id id, String key, long until, Consumer<ClientMessage.Reply> done) {
+    if (leader.leadership.mayPropose()) {
+      leader.readAfterLog(reply -> read(id, key, until, true, reply), done);
+    } else {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    }
+  }
+
+  /** Returns the state of a record; if this replica cannot tell, it redirects the caller. */
+  public Optional<StoredState> find(Id id, String key, Consumer<ClientMessage.Reply> done) {
+    if (!replica.range().contains(id)) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return Optional.empty();
+    }
+    Optional<StoredState> state = RecordMachine.of(replica).read(id, key);
+    if (state.isEmpty()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      replica.damaged(id);
+    }
+    return state;
+  }
+
+  private void read(
+      Id id, String key, long until, boolean isAfterLog, Consumer<ClientMessage.Reply> done) {
+    StoredState state = find(id, key, done).orElse(null);
+    if (state == null) {
+      return;
+    }
+    if (state.intent().isPresent()) {
+      interceptors.forEach(each -> each.blocked(key, state));
+      Runnable retry =
+          isAfterLog
+              ? () -> readAfterLog(id, key, until, done)
+              : () -> read(id, key, until, false, done);
+      held.hold(key, key.length(), until, retry, done);
+    } else if (state.isExpired(replica.clock.now())) {
+      expireFirst(List.of(key), reply -> read(id, key, until, isAfterLog, reply), done);
+    } else {
+      done.accept(DataReply.ReadReply.of(state.versioned(replica.clock.now())));
+    }
+  }
+
+  /** Returns the reads of {@link #readAll}. */
+  Reads reads(Map<Integer, String> keys) {
+    return from -> {
+      long bytes = 0;
+      for (String key : keys.values()) {
+        // A stored record is larger than its value.
+        if (bytes <= 2L * ReadReplies.MAX_BYTES) {
+          bytes += from.record(Id.ofKey(key), key).map(Bytes::size).orElse(0);
+        }
+      }
+    };
+  }
+
+  /** Returns the reads of {@link #scan}. */
+  Reads reads(RecordMessage.ScanRequest scan) {
+    return from -> {
+      if (replica.range().contains(scan.id())) {
+        new KeyPageReader(replica, scan, new ArrayList<>()).dryRun(from);
+      }
+    };
+  }
+
+  /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */
+  void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<ClientMessage.Reply> done) {
+    List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
+    List<String> expired = new ArrayList<>();
+    List<Id> damaged = new ArrayList<>();
+    List<Integer> locked = new ArrayList<>();
+    int bytes = 0;
+    boolean full = false;
+    for (Map.Entry<Integer, String> each : keys.entrySet()) {
+      Id id = Id.ofKey(each.getValue());
+      if (!replica.range().contains(id)) {
+        continue;
+      }
+      Optional<StoredState> state = RecordMachine.of(replica).read(id, each.getValue());
+      if (state.flatMap(StoredState::intent).isPresent()) {
+        locked.add(each.getKey());
+        continue;
+      }
+      bytes += state.flatMap(StoredState::value).map(Bytes::size).orElse(0);
+      full = !replies.isEnoughFor(bytes) && !(found.isEmpty() && replies.isEmpty());
+      if (full) {
+        break;
+      }
+      state.ifPresentOrElse(
+          record -> {
+            if (record.isExpired(replica.clock.now())) {
+              expired.add(each.getValue());
+            }
+            found.add(
+                new RecordMessage.ReadAllReply.At(
+                    each.getKey(), DataReply.ReadReply.of(record.versioned(replica.clock.now()))));
+          },
+          () -> damaged.add(id));
+    }
+    if (expired.isEmpty()) {
+      done.accept(new RecordMessage.ReadAllReply(found, full, locked));
+      damaged.forEach(replica::damaged);
+    } else {
+      expireFirst(expired, reply -> readAll(keys, replies, reply), done);
+    }
+  }
+
+  void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
+    List<String> expired = new ArrayList<>();
+    if (!replica.range().contains(scan.id())) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    KeyPageReader reader = new KeyPageReader(replica, scan, expired);
+    Optional<RecordMessage.KeyPage> page = reader.page();
+    if (page.isEmpty()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    } else if (!expired.isEmpty()) {
+      expireFirst(expired, reply -> scan(scan, reply), done);
+    } else if (reader.locked().isEmpty()) {
+      done.accept(page.get());
+    } else {
+      fillIn(reader, page.get(), done);
+    }
+  }
+
+  /**
+   * Waits for each locked key by itself, because among many busy keys some intent is always there.
+   */
+  private void fillIn(
+      KeyPageReader reader, RecordMessage.KeyPage page, Consumer<ClientMessage.Reply> done) {
+    long bytes = page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
+    if (waitingPageBytes >= MAX_WAITING_PAGE_BYTES) {
+      done.accept(new ClientMessage.Locked());
+      return;
+    }
+    waitingPageBytes += bytes;
+    Callbacks.<String, ClientMessage.Reply>gather(
+        reader.locked(),
+        (key, reply) -> read(Id.ofKey(key), key, reply),
+        replies -> {
+          waitingPageBytes -= bytes;
+          done.accept(reader.complete(page, replies));
+        });
+  }
+
+  /** Commits the expiry before replying, or another leader might still return the record. */
+  private void expireFirst(
+      List<String> keys, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+    if (leader.leadership.mayPropose()) {
+      for (String key : keys) {
+        replica.append(new Entry.Expire(replica.term(), key, replica.clock.now()));
+      }
+      leader.readAfterLog(request, done);
+    } else {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+    }
+  }
+}

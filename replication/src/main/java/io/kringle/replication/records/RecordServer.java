@@ -1,0 +1,151 @@
+package io.kringle.replication.records;
+
+import io.kringle.common.Callbacks;
+import io.kringle.replication.Reads;
+import io.kringle.replication.Records;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.requests.OperationServer;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Adds records to a node's replicas and leaders, and receives the requests for them. */
+public final class RecordServer {
+  private final ReplicationContext node;
+  private final OperationServer server;
+  private final RaftGroups groups;
+  private final List<RecordMachine.Listener> listeners = new ArrayList<>();
+
+  Records.AlarmListener alarmListener = (key, done) -> done.run();
+
+  public RecordServer(OperationServer server) {
+    this.node = server.node;
+    this.server = server;
+    this.groups = server.groups;
+  }
+
+  /** Registers the state machine, the leader and the requests. */
+  public void register() {
+    groups.subjects.addMachine(state -> new RecordMachine(state, listeners));
+    groups.subjects.addDuty(
+        leader -> new RecordLeader(leader, (key, done) -> alarmListener.onAlarm(key, done)));
+    server.onLeader(
+        RecordMessage.Read.class,
+        read -> Id.ofKey(read.key()),
+        RecordLeader.class,
+        RecordLeader::read);
+    server.onLeader(
+        RecordMessage.ReadAttached.class,
+        read -> Id.ofKey(read.key()),
+        RecordLeader.class,
+        RecordLeader::readAttached);
+    server.onLeader(
+        RecordMessage.ScanRequest.class,
+        RecordMessage.ScanRequest::id,
+        RecordLeader.class,
+        RecordLeader::scan);
+    server.on(RecordMessage.ReadAll.class, this::readAll);
+    server.on(RecordMessage.ReadStale.class, this::readStale);
+    UpdateTurns turns = new UpdateTurns(server, this::write);
+    server.onWrite(
+        RecordMessage.WriteRequest.class,
+        (token, write, reply) -> turns.write(charged(token, write), reply));
+    server.onWrite(RecordMessage.WriteAll.class, this::writeAll);
+  }
+
+  /** Adds a listener for the records that any local replica changes. */
+  public void listen(RecordMachine.Listener listener) {
+    listeners.add(listener);
+  }
+
+  private static RecordMessage.WriteRequest charged(
+      Optional<String> token, RecordMessage.WriteRequest write) {
+    return write.chargedTo(token.orElse(write.token()));
+  }
+
+  private void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
+    Id id = Id.ofKey(request.key());
+    node.callers.claim(request.token());
+    server.leading(id, RecordLeader.class, reply).ifPresent(here -> here.write(id, request, reply));
+  }
+
+  private void readAll(RecordMessage.ReadAll all, Consumer<ClientMessage.Reply> reply) {
+    Map<RecordLeader, Map<Integer, String>> here = new LinkedHashMap<>();
+    for (int i = 0; i < all.keys().size(); i++) {
+      String key = all.keys().get(i);
+      Optional<RecordLeader> leading =
+          groups.leading(Id.ofKey(key)).map(leader -> leader.duty(RecordLeader.class));
+      if (leading.isPresent()) {
+        here.computeIfAbsent(leading.get(), none -> new TreeMap<>()).put(i, key);
+      }
+    }
+    if (here.isEmpty()) {
+      reply.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    ReadReplies together = new ReadReplies(here.size(), reply);
+    here.forEach((leading, keys) -> leading.readAll(keys, together));
+  }
+
+  /** Drops leader hints, as the caller must look up several leaders. */
+  private void writeAll(
+      Optional<String> token, RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
+    Callbacks.gather(
+        all.writes(),
+        (RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> done) ->
+            write(charged(token, write), done),
+        each ->
+            reply.accept(
+                new DataReply.WriteAllReply(
+                    each.stream().map(RecordServer::withoutHints).toList())));
+  }
+
+  private static ClientMessage.MutationReply withoutHints(ClientMessage.Reply reply) {
+    return reply instanceof ClientMessage.NotLeader
+        ? ClientMessage.NotLeader.UNKNOWN
+        : (ClientMessage.MutationReply) reply;
+  }
+
+  private void readStale(RecordMessage.ReadStale read, Consumer<ClientMessage.Reply> reply) {
+    Id id = Id.ofKey(read.key());
+    readStale(
+        read.key(),
+        found ->
+            reply.accept(
+                found.isPresent() ? DataReply.ReadReply.of(found.get()) : server.elsewhere(id)));
+  }
+
+  /**
+   * Reads a possibly stale record, within the call or later; empty if there is no consistent local
+   * replica, or too many requests wait for the disk.
+   */
+  void readStale(String key, Consumer<Optional<Versioned>> done) {
+    Id id = Id.ofKey(key);
+    Runnable read = () -> done.accept(stored(id, key));
+    if (groups.at(id).isEmpty()
+        || !node.waiting.inOrder(id, key.length(), Reads.record(id, key), read)) {
+      done.accept(Optional.empty());
+    }
+  }
+
+  private Optional<Versioned> stored(Id id, String key) {
+    return groups
+        .at(id)
+        .filter(group -> group.consistency.holds() && !group.replica.watermark().isRestoring())
+        .map(group -> group.replica)
+        .flatMap(
+            here ->
+                RecordMachine.of(here)
+                    .read(id, key)
+                    .map(state -> state.versioned(here.clock.now())));
+  }
+}

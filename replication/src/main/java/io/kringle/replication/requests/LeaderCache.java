@@ -1,0 +1,53 @@
+package io.kringle.replication.requests;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Caches the last known leaders of the {@value #CAPACITY} most recently used arcs. An entry may be
+ * stale.
+ *
+ * <p>Invariant: {@code byStart} and {@code byUse} have the same keys.
+ */
+public final class LeaderCache {
+  static final int CAPACITY = 1_024;
+
+  private final TreeSet<Id> byStart = new TreeSet<>();
+  private final BoundedMap<Id, Known> byUse = BoundedMap.lru(CAPACITY);
+
+  /** A cached leader, with a lower bound of the arc's applied index. */
+  public record Known(Arc arc, Peer leader, long applied) {}
+
+  void remember(Arc arc, Peer leader, long applied) {
+    if (byStart.size() == CAPACITY && !byStart.contains(arc.from())) {
+      byStart.remove(byUse.keySet().iterator().next());
+    }
+    byStart.add(arc.from());
+    byUse.put(arc.from(), new Known(arc, leader, applied));
+  }
+
+  /** Finds the cached arc that contains an id, wrapping around. */
+  Optional<Known> find(Id id) {
+    Id before = byStart.floor(id);
+    Id start = before != null || byStart.isEmpty() ? before : byStart.last();
+    return Optional.ofNullable(start).flatMap(byUse::find).filter(it -> it.arc().contains(id));
+  }
+
+  public void advance(Id id, long applied) {
+    find(id).ifPresent(known -> remember(known.arc(), known.leader(), applied));
+  }
+
+  public void forget(Id id) {
+    find(id)
+        .map(known -> known.arc().from())
+        .ifPresent(
+            start -> {
+              byStart.remove(start);
+              byUse.remove(start);
+            });
+  }
+}

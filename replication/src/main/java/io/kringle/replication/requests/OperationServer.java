@@ -1,0 +1,221 @@
+package io.kringle.replication.requests;
+
+import io.kringle.replication.arcs.ArcHealthCheck;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Passes each incoming request to the handler of its type, or redirects it if this node is not the
+ * leader.
+ */
+public final class OperationServer {
+
+  public final ReplicationContext node;
+  public final RaftGroups groups;
+
+  private final Map<Class<? extends ClientMessage>, SenderHandler<ClientMessage>> handlers =
+      new LinkedHashMap<>();
+
+  /** The leaders of arcs that this node owns and has no replica of yet. */
+  private final LeaderCache remoteLeaders = new LeaderCache();
+
+  public OperationServer(ReplicationContext node, RaftGroups groups) {
+    this.node = node;
+    this.groups = groups;
+    on(ClientMessage.Locate.class, this::locate);
+    on(ClientMessage.NeighboursRequest.class, this::neighbours);
+    on(
+        ClientMessage.ConfigurationRequest.class,
+        (request, reply) -> reply.accept(configuration(request)));
+  }
+
+  /** Receives the requests of other nodes from now on. */
+  public void listen() {
+    handlers.forEach(
+        (type, handler) ->
+            node.routing.onDeliver(
+                type,
+                (delivery, request, to) -> {
+                  if (node.callers.isUnknown(delivery)
+                      && !(request instanceof ClientMessage.Locate)) {
+                    to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
+                  } else {
+                    serve(
+                        handler,
+                        delivery.origin().id(),
+                        request,
+                        reply -> to.reply(visibleTo(delivery.origin(), reply)));
+                  }
+                }));
+  }
+
+  private void serve(
+      SenderHandler<ClientMessage> handler,
+      Id sender,
+      ClientMessage request,
+      Consumer<ClientMessage.Reply> reply) {
+    node.callers.serve(sender, () -> handler.serve(sender, request, reply));
+  }
+
+  private ClientMessage.Reply visibleTo(Peer caller, ClientMessage.Reply reply) {
+    return reply instanceof ClientMessage.Located found
+        ? new ClientMessage.Located(
+            found.leader(), found.status().visibleTo(node.world.links().grant(caller)))
+        : reply;
+  }
+
+  /** Registers a request whose handler needs to know the sender. */
+  public <M extends ClientMessage> void onFrom(Class<M> type, SenderHandler<M> handler) {
+    handlers.put(
+        type, (sender, request, reply) -> handler.serve(sender, type.cast(request), reply));
+  }
+
+  /** Registers a request, before {@link #listen}. */
+  public <M extends ClientMessage> void on(
+      Class<M> type, BiConsumer<M, Consumer<ClientMessage.Reply>> handler) {
+    handlers.put(type, (sender, request, reply) -> handler.accept(type.cast(request), reply));
+  }
+
+  /** Registers a request that only the leader of its id serves. */
+  public <M extends ClientMessage, D extends LeaderDuty> void onLeader(
+      Class<M> type, Function<M, Id> id, Class<D> duty, LeaderHandler<D, M> handler) {
+    on(
+        type,
+        (request, reply) ->
+            leading(id.apply(request), duty, reply)
+                .ifPresent(here -> handler.serve(here, request, reply)));
+  }
+
+  /** Registers a request that takes space. Its sender matters only while space is short. */
+  public <M extends ClientMessage> void onWrite(Class<M> type, WriteHandler<M> handler) {
+    handlers.put(
+        type,
+        (sender, request, reply) ->
+            handler.serve(
+                node.spaceShares.isCounting()
+                    ? node.callers.ofClient.apply(sender)
+                    : Optional.empty(),
+                type.cast(request),
+                reply));
+  }
+
+  /** Serves a request that takes space. */
+  public interface WriteHandler<M> {
+    /** A client's {@code token} replaces the one that its request claims. */
+    void serve(Optional<String> token, M request, Consumer<ClientMessage.Reply> reply);
+  }
+
+  /** Serves a request of a known sender. */
+  public interface SenderHandler<M> {
+    void serve(Id sender, M request, Consumer<ClientMessage.Reply> reply);
+  }
+
+  /** Serves a request at the leader of its id. */
+  public interface LeaderHandler<D, M> {
+    void serve(D duty, M request, Consumer<ClientMessage.Reply> reply);
+  }
+
+  public boolean leads(Id id) {
+    return groups.at(id).filter(group -> group.replica.isLeader()).isPresent();
+  }
+
+  /** Returns the applied index of the local replica of an id. */
+  public long applied(Id id) {
+    return groups.at(id).map(group -> group.replica.known()).orElse(0L);
+  }
+
+  /** Returns the leader that the local replica follows. */
+  public Optional<LeaderCache.Known> known(Id id) {
+    return replica(id)
+        .flatMap(
+            here ->
+                here.leader().map(peer -> new LeaderCache.Known(here.range(), peer, here.known())));
+  }
+
+  /** Returns the local replica of an id, whether or not it leads. */
+  public Optional<Replica> replica(Id id) {
+    return groups.at(id).map(group -> group.replica);
+  }
+
+  public void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    serve(
+        Objects.requireNonNull(handlers.get(request.getClass())), node.self().id(), request, reply);
+  }
+
+  private void locate(ClientMessage.Locate request, Consumer<ClientMessage.Reply> reply) {
+    Optional<RaftGroup> group = groups.at(request.id());
+    group.filter(each -> isSuspect(each, request)).ifPresent(each -> each.election.pingLeader());
+    reply.accept(
+        groups.leading(request.id()).isPresent()
+            ? new ClientMessage.Located(node.self(), ArcHealthCheck.status(group.orElseThrow()))
+            : elsewhere(request.id()));
+  }
+
+  private void neighbours(
+      ClientMessage.NeighboursRequest request, Consumer<ClientMessage.Reply> reply) {
+    remoteLeaders.remember(request.arc(), request.leader(), 0);
+    reply.accept(ClientMessage.NeighboursReply.of(node.ring));
+  }
+
+  private ClientMessage.Reply configuration(ClientMessage.ConfigurationRequest vouch) {
+    return Optional.ofNullable(groups.byArc().get(vouch.arc()))
+        .filter(group -> group.replica.isAlive())
+        .or(() -> groups.at(vouch.at()))
+        .<ClientMessage.Reply>map(
+            group ->
+                new ClientMessage.ConfigurationReply(
+                    node.self(),
+                    group.replica.arc,
+                    group.replica.term(),
+                    group.replica.configurations.applied(),
+                    group.replica.configurations.latest(),
+                    group.replica.splits.all(),
+                    group.replica.leader().isEmpty()))
+        .orElseGet(() -> elsewhere(vouch.at()));
+  }
+
+  private static boolean isSuspect(RaftGroup group, ClientMessage.Locate locate) {
+    return locate.unreachable().isPresent()
+        && group.replica.leader().map(Peer::id).equals(locate.unreachable());
+  }
+
+  /** Returns a duty of the leader of an id if that is this node; otherwise redirects the caller. */
+  public <D extends LeaderDuty> Optional<D> leading(
+      Id id, Class<D> duty, Consumer<ClientMessage.Reply> reply) {
+    Optional<ArcLeader> leading = groups.leading(id);
+    if (leading.isEmpty()) {
+      reply.accept(elsewhere(id));
+      return Optional.empty();
+    }
+    return Optional.of(leading.get().duty(duty));
+  }
+
+  /** Returns the reply that redirects a request. */
+  public ClientMessage.NotLeader elsewhere(Id id) {
+    Optional<Replica> here = replica(id);
+    List<Peer> others =
+        here.map(it -> it.configuration().voters())
+            .orElseGet(() -> LikelyReplicas.of(node.ring, id));
+    Optional<Peer> leader =
+        here.isPresent()
+            ? here.get().leader()
+            : remoteLeaders.find(id).map(LeaderCache.Known::leader);
+    return new ClientMessage.NotLeader(
+        leader, others.stream().filter(peer -> !node.isSelf(peer)).map(node::current).toList());
+  }
+}

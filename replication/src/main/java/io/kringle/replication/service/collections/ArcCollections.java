@@ -1,0 +1,384 @@
+package io.kringle.replication.service.collections;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemPrefetcher;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.Suspension;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.CollectionClock;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Serves reads, requests and changes of replicated collections at the Raft leader. */
+public final class ArcCollections {
+  private static final int MAX_CACHED_CLOCKS = 4_096;
+
+  final CollectionHandlers handlers;
+  final ItemReader itemReader;
+
+  private final Replica replica;
+  private final Leadership leadership;
+  private final Proposals proposals;
+  private final RequestSlots slots;
+  private final Suspensions suspensions;
+  private final CollectionEraser eraser;
+
+  /** The offsets of the collections' clocks from the arc's clock; 0 unless they were restored. */
+  private final Map<Id, Long> offsets = new BoundedMap<>(MAX_CACHED_CLOCKS);
+
+  ArcCollections(ArcLeader leader, CollectionHandlers handlers, ItemReader itemReader) {
+    this.handlers = handlers;
+    this.itemReader = itemReader;
+    this.replica = leader.replica;
+    this.leadership = leader.leadership;
+    this.proposals = leader.proposals;
+    this.slots = new RequestSlots(replica.node.world);
+    this.suspensions = new Suspensions(replica, this, slots);
+    this.eraser = new CollectionEraser(replica, leadership, this);
+  }
+
+  /**
+   * Passes a request to its handler. A request that this node cannot decode, or has not answered
+   * when the term ends, is left to another leader.
+   */
+  void handle(
+      Id sender,
+      CollectionMessage.CollectionRequest ask,
+      Optional<Message> request,
+      Consumer<ClientMessage.Reply> done) {
+    Id collection = ask.collection();
+    Optional<ItemCollections.Handler> handler = handlers.of(collection);
+    if (handler.isEmpty() || request.isEmpty()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    Optional<CollectionRejected> rejection = rejection(handler.get(), collection, request.get());
+    if (rejection.isPresent()) {
+      done.accept(rejection.get());
+      return;
+    }
+    String token = replica.node.callers.ofClient.apply(sender).orElse(ask.token());
+    slots
+        .admit(sender, token, collection, ask.request().size(), done)
+        .ifPresentOrElse(
+            open -> pass(handler.get(), ask, token, request.get(), open),
+            () -> done.accept(new ClientMessage.Busy()));
+  }
+
+  /** Returns the {@linkplain ItemCollections.Handler#preparation preparation} of a request. */
+  Optional<Runnable> preparation(Id collection, Message request) {
+    return handlers
+        .of(collection)
+        .filter(handler -> handler.requestTypes().contains(request.getClass()))
+        .flatMap(handler -> handler.preparation(collection))
+        .map(work -> () -> guard(collection, work));
+  }
+
+  /** Reads what {@link #handle} will read. */
+  void dryRun(
+      StorageReader reader, CollectionMessage.CollectionRequest ask, Optional<Message> request) {
+    Id collection = ask.collection();
+    dryRun(reader, collection, request);
+    Optional<ItemCollections.Handler> handler = handlers.of(collection);
+    if (ask.id().isPresent() && handler.isPresent()) {
+      itemReader.dryRun(reader, () -> handler.get().prefetchCommand(collection, ask.id().get()));
+    }
+  }
+
+  /** Makes the dry run of a request; without one, that of {@link #onItemsFound}. */
+  void dryRun(StorageReader reader, Id collection, Optional<Message> request) {
+    itemReader.dryRun(reader, () -> prefetch(collection, request));
+  }
+
+  private void prefetch(Id collection, Optional<Message> request) {
+    if (isClosed(collection)) {
+      return;
+    }
+    time(collection);
+    ItemPrefetcher items =
+        key ->
+            itemReader.source().record(collection, StorageKeys.ofCollectionItem(collection, key));
+    handlers
+        .of(collection)
+        .filter(
+            handler ->
+                request.isEmpty() || handler.requestTypes().contains(request.get().getClass()))
+        .ifPresent(handler -> handler.prefetch(collection, request, items));
+  }
+
+  Optional<Message> decode(Bytes request) {
+    try {
+      return Optional.of(replica.node.codec.decode(request.array()));
+    } catch (MalformedMessageException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<CollectionRejected> rejection(
+      ItemCollections.Handler handler, Id collection, Message request) {
+    if (!handler.requestTypes().contains(request.getClass())) {
+      String reason = "collection %s accepts no request of the type %s";
+      return Optional.of(
+          new CollectionRejected(
+              Failure.Kind.INVALID,
+              reason.formatted(collection, request.getClass().getSimpleName())));
+    }
+    return eraser.isDeleting(collection)
+        ? Optional.of(
+            new CollectionRejected(
+                Failure.Kind.UNAVAILABLE,
+                "collection " + collection + " is being deleted; retry later"))
+        : suspensions.rejection(collection);
+  }
+
+  private void pass(
+      ItemCollections.Handler handler,
+      CollectionMessage.CollectionRequest ask,
+      String token,
+      Message request,
+      RequestSlots.Request open) {
+    Id collection = ask.collection();
+    Consumer<Message> answer =
+        reply ->
+            open.answer(reply instanceof CollectionRejected rejection ? rejection : encode(reply));
+    Runnable call =
+        ask.id().isPresent()
+            ? () -> handler.onCommand(collection, ask.id().get(), request, answer)
+            : () -> handler.onRequest(collection, request, answer);
+    replica.node.callers.current = token;
+    guard(collection, call);
+  }
+
+  private ClientMessage.Reply encode(Message reply) {
+    Bytes encoded = Bytes.of(replica.node.codec.encode(reply));
+    int max = ItemCollections.MAX_MESSAGE_BYTES;
+    return encoded.size() > max
+        ? new CollectionRejected(
+            Failure.Kind.TOO_LARGE,
+            "the response has " + encoded.size() + " bytes, more than " + max)
+        : new CollectionMessage.CollectionReply(encoded);
+  }
+
+  /** Tells the handler that a collection has items, unless the collection is closed. */
+  void onItemsFound(Id collection) {
+    if (!isClosed(collection)) {
+      handlers
+          .of(collection)
+          .ifPresent(handler -> guard(collection, () -> handler.onItemsFound(collection)));
+    }
+  }
+
+  private void guard(Id collection, Runnable action) {
+    handlers.guard(collection, action, fault -> suspend(collection, fault));
+  }
+
+  /** A handler may fail after it has read a corrupt item, which has ended the term. */
+  void suspend(Id collection, RuntimeException fault) {
+    if (replica.isLeader()) {
+      suspensions.suspend(collection, fault);
+    }
+  }
+
+  /** Whether a collection is suspended or being deleted, so that its handler must not use it. */
+  boolean isClosed(Id collection) {
+    return suspensions.isSuspended(collection) || eraser.isDeleting(collection);
+  }
+
+  List<Suspension> suspensions() {
+    return suspensions.all();
+  }
+
+  /** Deletes a collection that has failed. The sender retries until the deletion is complete. */
+  void delete(Id collection, Consumer<ClientMessage.Reply> done) {
+    if (eraser.isDeleting(collection)) {
+      done.accept(new ClientMessage.Dropped());
+    } else if (suspensions.hasFailed(collection)) {
+      eraser.begin(collection);
+      slots.answerAll(collection::equals, new ClientMessage.Dropped());
+      handlers.leadershipChanged(collection);
+      done.accept(new ClientMessage.Dropped());
+    } else if (eraser.wasDeleted(collection)) {
+      done.accept(new CollectionMessage.CollectionReply(Bytes.EMPTY));
+    } else {
+      String reason =
+          "collection %s is not suspended, and only a suspended collection can be deleted this way;"
+              + " 'kringle status' lists them";
+      done.accept(new CollectionRejected(Failure.Kind.NOT_FOUND, reason.formatted(collection)));
+    }
+  }
+
+  void onDeleted(Id collection) {
+    suspensions.forget(collection);
+    handlers.leadershipChanged(collection);
+    onItemsFound(collection);
+  }
+
+  /** Returns the time of a collection, which continues across a backup and restore. */
+  long time(Id collection) {
+    Long offset = offsets.get(collection);
+    if (offset == null) {
+      offset = item(collection, CollectionClock.KEY).map(CollectionClock::offset).orElse(0L);
+      if (!itemReader.isDryRun()) {
+        offsets.put(collection, offset);
+      }
+    }
+    return replica.clock.now() + offset;
+  }
+
+  /** Removes the clock of a restored collection once no item, stored or pending, depends on it. */
+  void removeUnusedClock(Id collection) {
+    if (items(collection, CollectionClock.KEY, 1).isEmpty()
+        && replica.isLeader()
+        && !hasPendingChange(collection)) {
+      append(collection, List.of(), List.of(CollectionClock.KEY));
+      offsets.put(collection, 0L);
+    }
+  }
+
+  /** Appends a change of the leader's own, unless reading a corrupt item has ended the term. */
+  void append(Id collection, List<ItemCollections.Item> puts, List<String> removed) {
+    if (replica.isLeader()) {
+      long now = replica.clock.now();
+      replica.append(
+          new Entry.ChangeCollection(replica.term(), collection, puts, removed, now, false));
+    }
+  }
+
+  boolean hasPendingChange(Id collection) {
+    return replica
+        .unapplied()
+        .anyMatch(
+            entry ->
+                entry instanceof Entry.ChangeCollection change
+                    && change.collection().equals(collection));
+  }
+
+  /** Drops the unanswered requests, the suspensions and the cached clocks. */
+  void end() {
+    offsets.clear();
+    suspensions.end();
+    eraser.end();
+    slots.answerAll(any -> true, new ClientMessage.Dropped());
+  }
+
+  /** Proposes a change, as {@link ItemCollections#change} specifies. */
+  Optional<Failure> change(
+      OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
+    if (!leadership.mayPropose()) {
+      return refused(
+          Failure.Kind.UNAVAILABLE,
+          "the key's range is moving to another leader or merging with a neighbouring range;"
+              + " retry later");
+    }
+    if (isClosed(collection)) {
+      return refused(Failure.Kind.UNAVAILABLE, "collection " + collection + " is suspended");
+    }
+    if (change.puts().stream().anyMatch(item -> isReserved(item.key()))) {
+      return refused(Failure.Kind.INVALID, "the key of an item is reserved");
+    }
+    if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
+      return refused(
+          Failure.Kind.TOO_LARGE,
+          "the change to a replicated collection exceeds the maximum of "
+              + ItemCollections.MAX_CHANGE_BYTES
+              + " bytes");
+    }
+    // Without any space, even bookkeeping is rejected unless it removes something.
+    boolean addsData =
+        change.addsData()
+            || (replica.node.spaceLevel() == SpaceLevel.FULL && change.removed().isEmpty());
+    Entry entry =
+        new Entry.ChangeCollection(
+            replica.term(),
+            collection,
+            change.puts(),
+            change.removed(),
+            replica.clock.now(),
+            addsData);
+    Optional<ClientMessage.Reply> refusal = proposals.refusal(entry, change.token());
+    if (refusal.isPresent()) {
+      if (refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace) {
+        return refused(Failure.Kind.NO_SPACE, outOfSpace.message());
+      }
+      return refusal.get() instanceof ClientMessage.Busy
+          ? Optional.of(ItemCollections.BUSY)
+          : refused(
+              Failure.Kind.UNAVAILABLE,
+              "a majority of the replicas is unreachable, so the change cannot be committed");
+    }
+    Consumer<ClientMessage.Reply> decided =
+        reply -> done.accept(reply instanceof DataReply.WriteReply);
+    handlers.changeReplica(
+        () -> proposals.propose(entry, change.token(), Collections.singletonMap(op, decided)));
+    return Optional.empty();
+  }
+
+  private static boolean isReserved(String key) {
+    return key.equals(CollectionClock.KEY) || key.equals(CollectionEraser.MARKER);
+  }
+
+  private static Optional<Failure> refused(Failure.Kind kind, String reason) {
+    return Optional.of(Failure.of(kind, reason));
+  }
+
+  /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
+  Optional<Bytes> item(Id collection, String key) {
+    WriteBuffer.Found<Stored.CollectionItem> found =
+        new WriteBuffer(itemReader.source(), replica.node.codec)
+            .stored(
+                Stored.CollectionItem.class,
+                collection,
+                StorageKeys.ofCollectionItem(collection, key));
+    if (found.isDamaged()) {
+      damaged(collection);
+    }
+    return found.value().map(Stored.CollectionItem::value);
+  }
+
+  /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
+  List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
+    List<ItemCollections.Item> items = new ArrayList<>();
+    for (ArcStorage.StoredRecord stored : itemReader.scan(collection, after, maxBytes)) {
+      Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
+      if (opened.isEmpty()) {
+        damaged(collection);
+        return List.of();
+      }
+      Optional<String> key = StorageKeys.keyOnCollection(stored.key());
+      if (key.isPresent() && opened.get() instanceof Stored.CollectionItem item) {
+        items.add(new ItemCollections.Item(key.get(), item.value()));
+      }
+    }
+    return items;
+  }
+
+  private void damaged(Id collection) {
+    if (!itemReader.isDryRun()) {
+      replica.damaged(collection);
+    }
+  }
+}

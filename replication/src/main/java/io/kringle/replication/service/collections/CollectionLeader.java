@@ -1,0 +1,134 @@
+package io.kringle.replication.service.collections;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.context.QueueShares;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.CollectionClock;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Admits the requests to the collections of an arc that this node leads, and confirms their
+ * responses.
+ */
+final class CollectionLeader implements LeaderDuty {
+  /** Bounds the responses that wait until a majority has confirmed the leader. */
+  private static final long MAX_UNCONFIRMED_BYTES = 8 << 20;
+
+  final ArcCollections collections;
+
+  private final ArcLeader leader;
+  private final Replica replica;
+  private final QueueShares unconfirmed = new QueueShares(Integer.MAX_VALUE, MAX_UNCONFIRMED_BYTES);
+
+  CollectionLeader(ArcLeader leader, CollectionHandlers handlers, ItemReader itemReader) {
+    this.leader = leader;
+    this.replica = leader.replica;
+    this.collections = new ArcCollections(leader, handlers, itemReader);
+  }
+
+  /**
+   * Passes a request to a collection's handler. The reply is sent only after leadership is
+   * confirmed, as a newer leader may have changed the collection.
+   */
+  void handle(
+      Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    Id id = ask.collection();
+    Optional<Message> request = collections.decode(ask.request());
+    Runnable start =
+        () -> {
+          String payer = unconfirmed.payer(1, replica.node.callers::token);
+          if (unconfirmed.admits(payer, 1)) {
+            Consumer<ClientMessage.Reply> confirm = reply -> confirmReply(reply, payer, done);
+            leader.admit(id, () -> collections.handle(sender, ask, request, confirm), done);
+          } else {
+            done.accept(new ClientMessage.Busy());
+          }
+        };
+    Reads rows = from -> collections.dryRun(from, ask, request);
+    // The request waits in both its forms.
+    int bytes = 2 * ask.request().size();
+    // The preparation waits ahead of the request, whose own dry run therefore follows it.
+    Consumer<ClientMessage.Reply> ignored = rejection -> {};
+    request
+        .flatMap(known -> collections.preparation(id, known))
+        .ifPresent(
+            work ->
+                leader.inOrder(id, bytes, rows, () -> leader.admit(id, work, ignored), ignored));
+    leader.inOrder(id, bytes, rows, start, done);
+  }
+
+  void delete(CollectionMessage.DeleteCollection request, Consumer<ClientMessage.Reply> done) {
+    leader.admit(request.collection(), () -> collections.delete(request.collection(), done), done);
+  }
+
+  private void confirmReply(
+      ClientMessage.Reply reply, String payer, Consumer<ClientMessage.Reply> done) {
+    if (leader.isSettled()) {
+      int bytes =
+          reply instanceof CollectionMessage.CollectionReply response
+              ? response.answer().size()
+              : 0;
+      unconfirmed.add(payer, bytes);
+      leader.confirm(
+          same -> same.accept(reply),
+          confirmed -> {
+            unconfirmed.remove(payer, bytes);
+            done.accept(confirmed.equals(reply) ? reply : new ClientMessage.Dropped());
+          });
+    } else {
+      done.accept(new ClientMessage.Dropped());
+    }
+  }
+
+  @Override
+  public boolean hasDeadline() {
+    return !collections.suspensions().isEmpty()
+        || collections.handlers.hasDeadline(replica.range());
+  }
+
+  @Override
+  public void dryRunSweep(StorageReader reader, List<ArcStorage.StoredRecord> rows) {
+    rows.stream()
+        .filter(row -> StorageKeys.keyOnCollection(row.key()).isPresent())
+        .map(ArcStorage.StoredRecord::id)
+        .distinct()
+        .forEach(id -> collections.dryRun(reader, id, Optional.empty()));
+  }
+
+  @Override
+  public void sweep(List<WriteBuffer.Row> rows) {
+    Set<Id> found = new LinkedHashSet<>();
+    for (WriteBuffer.Row row : rows) {
+      if (CollectionClock.isClock(row.key())) {
+        collections.removeUnusedClock(row.id());
+      } else if (row.value() instanceof Stored.CollectionItem) {
+        found.add(row.id());
+      }
+    }
+    found.forEach(collections::onItemsFound);
+  }
+
+  @Override
+  public void reset() {
+    collections.end();
+  }
+
+  @Override
+  public void end() {
+    collections.end();
+  }
+}

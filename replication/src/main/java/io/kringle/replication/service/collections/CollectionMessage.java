@@ -1,0 +1,83 @@
+package io.kringle.replication.service.collections;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.access.Grant;
+import io.kringle.replication.CommandId;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.ring.Id;
+import io.kringle.routing.SentOnce;
+import java.util.Optional;
+
+/**
+ * Carries a service's request to the node that leads one of its replicated collections (a set of
+ * stored items, such as a task queue's partition), or carries the reply back.
+ */
+public sealed interface CollectionMessage extends ClientMessage {
+  /**
+   * Carries a request, which may arrive several times.
+   *
+   * @param held whether it is a long poll
+   * @param id the session and sequence number of a command that is deduplicated
+   * @param token the {@linkplain Grant#label label} of the token for which a member sends it
+   */
+  record CollectionRequest(
+      Id collection, Bytes request, boolean held, Optional<CommandId> id, String token)
+      implements CollectionMessage, Mutation, SentOnce {
+    public CollectionRequest {
+      Grant.checkLabel(token);
+    }
+
+    /** Creates a request in the sender's own name. */
+    public CollectionRequest(Id collection, Bytes request, boolean held, Optional<CommandId> id) {
+      this(collection, request, held, id, FairShare.ANONYMOUS);
+    }
+
+    @Override
+    public CollectionRequest bornAt(long applied) {
+      return this;
+    }
+
+    /** It may be a read. */
+    @Override
+    public boolean isWrite() {
+      return false;
+    }
+
+    @Override
+    public boolean isLongPoll() {
+      return held;
+    }
+  }
+
+  /** Carries the handler's encoded reply. */
+  record CollectionReply(Bytes answer) implements CollectionMessage, Reply {
+
+    @Override
+    public long valueBytes() {
+      return answer.size();
+    }
+  }
+
+  /** Asks the leader to delete a suspended collection. */
+  record DeleteCollection(Id collection) implements CollectionMessage, Mutation, SentOnce {
+    @Override
+    public DeleteCollection bornAt(long applied) {
+      return this;
+    }
+  }
+
+  /**
+   * Rejects a request to any collection.
+   *
+   * @param isTransient whether the attempt had no effect, and the sender retries until its timeout
+   */
+  record CollectionRejected(Failure.Kind kind, String reason, boolean isTransient)
+      implements CollectionMessage, Rejection {
+    /** Creates a rejection that is not retried. */
+    public CollectionRejected(Failure.Kind kind, String reason) {
+      this(kind, reason, false);
+    }
+  }
+}

@@ -1,0 +1,278 @@
+package io.kringle.replication.service.collections;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemLoader;
+import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.Placement;
+import io.kringle.replication.StorageSpace;
+import io.kringle.replication.SuspendedCollections;
+import io.kringle.replication.Suspension;
+import io.kringle.replication.context.Prefetch;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.requests.OperationServer;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Gives callers on this node access to replicated collections, wherever they are stored. */
+public final class RingCollections implements ItemCollections, SuspendedCollections {
+  private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(50);
+
+  public final CollectionHandlers handlers;
+
+  private final ItemReader itemReader;
+  private final ReplicationContext node;
+  private final OperationClient client;
+  private final OperationServer server;
+  private final long session;
+
+  /** Defers callbacks, which would otherwise run within the code of a local handler. */
+  private final DeferredCalls callbacks;
+
+  private long changes;
+
+  public RingCollections(OperationClient client) {
+    this.node = client.node;
+    this.client = client;
+    this.server = client.server;
+    this.session = node.world.random().nextLong();
+    this.callbacks = new DeferredCalls(node.world);
+    this.handlers = new CollectionHandlers(node.world);
+    this.itemReader = new ItemReader(node.storage);
+  }
+
+  /** Registers the state machine, the leader and the requests. */
+  public void register() {
+    node.onLeadershipChanged(handlers::leadershipChanged);
+    server.groups.subjects.addMachine(CollectionMachine::new);
+    server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
+    server.onFrom(
+        CollectionMessage.CollectionRequest.class,
+        (sender, request, reply) -> {
+          node.callers.claim(request.token());
+          server
+              .leading(request.collection(), CollectionLeader.class, reply)
+              .ifPresent(here -> here.handle(sender, request, reply));
+        });
+    server.onLeader(
+        CollectionMessage.DeleteCollection.class,
+        CollectionMessage.DeleteCollection::collection,
+        CollectionLeader.class,
+        CollectionLeader::delete);
+  }
+
+  /** Returns the collections of an id's arc, if this node leads it and serves requests. */
+  private Optional<ArcCollections> collections(Id id) {
+    return server.groups.settled(id).map(leader -> leader.duty(CollectionLeader.class).collections);
+  }
+
+  @Override
+  public void request(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    ask(collection, request, false, Optional.empty(), timeout, done);
+  }
+
+  @Override
+  public void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    ask(collection, request, false, Optional.of(id), timeout, done);
+  }
+
+  @Override
+  public void longPoll(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    ask(collection, request, true, Optional.empty(), timeout, done);
+  }
+
+  private void ask(
+      Id collection,
+      Message request,
+      boolean isHeld,
+      Optional<CommandId> id,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    Bytes encoded = Bytes.of(node.codec.encode(request));
+    if (encoded.size() > MAX_MESSAGE_BYTES) {
+      String reason =
+          "the request has " + encoded.size() + " bytes, more than " + MAX_MESSAGE_BYTES;
+      client.fail(done, Failure.Kind.TOO_LARGE, reason);
+      return;
+    }
+    client.execute(
+        collection,
+        new CollectionMessage.CollectionRequest(
+            collection, encoded, isHeld, id, node.callers.ofRequest.apply(request)),
+        timeout,
+        result ->
+            callbacks.add(
+                client.counting(
+                    OperationClient.bytes(result), () -> done.accept(result.then(this::answer)))));
+  }
+
+  private Result<Message> answer(ClientMessage.Reply reply) {
+    try {
+      return OperationClient.as(
+          CollectionMessage.CollectionReply.class,
+          response -> node.codec.decode(response.answer().array()),
+          reply);
+    } catch (MalformedMessageException unreadable) {
+      return Result.failed(
+          Failure.Kind.OUTCOME_UNKNOWN,
+          "cannot decode the reply from the leader of a replicated collection: "
+              + unreadable.getMessage());
+    }
+  }
+
+  @Override
+  public Optional<LeaderTerm> term(Id collection) {
+    return server
+        .groups
+        .settled(collection)
+        .filter(leader -> !leader.duty(CollectionLeader.class).collections.isClosed(collection))
+        .map(leader -> leader.replica)
+        .map(here -> new LeaderTerm(here.arc, here.term(), here.recoveries()));
+  }
+
+  @Override
+  public long time(Id collection) {
+    return collections(collection).map(here -> here.time(collection)).orElse(0L);
+  }
+
+  @Override
+  public Optional<Bytes> item(Id collection, String key) {
+    return collections(collection).flatMap(here -> here.item(collection, key));
+  }
+
+  @Override
+  public List<Item> items(Id collection, String after, int maxBytes) {
+    return collections(collection)
+        .map(here -> here.items(collection, after, maxBytes))
+        .orElse(List.of());
+  }
+
+  @Override
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+    Optional<ArcCollections> here = collections(collection);
+    if (here.isEmpty()) {
+      String reason = "this node is not the leader of the key range that stores the collection";
+      return Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, reason));
+    }
+    OpId op = new OpId(session, changes++);
+    return here.get().change(op, collection, change, ok -> callbacks.add(() -> done.accept(ok)));
+  }
+
+  @Override
+  public void guard(Id collection, Runnable action) {
+    handlers.guard(
+        collection,
+        action,
+        fault -> collections(collection).ifPresent(here -> here.suspend(collection, fault)));
+  }
+
+  @Override
+  public List<Id> suspended(CollectionKind kind) {
+    return list().stream()
+        .filter(each -> each.state() == Suspension.State.SUSPENDED)
+        .map(Suspension::collection)
+        .filter(collection -> CollectionKind.of(collection).equals(kind))
+        .toList();
+  }
+
+  @Override
+  public List<Suspension> list() {
+    return server.groups.all().stream()
+        .flatMap(group -> group.leader().stream())
+        .flatMap(leader -> leader.duty(CollectionLeader.class).collections.suspensions().stream())
+        .toList();
+  }
+
+  @Override
+  public long total() {
+    return node.counters.suspensions;
+  }
+
+  @Override
+  public void delete(String id, Consumer<Result<Boolean>> done) {
+    if (!id.matches("[0-9a-f]{40}")) {
+      String reason = "the id of a collection must have 40 lower-case hexadecimal digits";
+      client.fail(done, Failure.Kind.INVALID, reason);
+      return;
+    }
+    Id collection = Id.ofHex(id);
+    client.call(
+        collection,
+        new CollectionMessage.DeleteCollection(collection),
+        DELETE_TIMEOUT,
+        CollectionMessage.CollectionReply.class,
+        reply -> true,
+        done);
+  }
+
+  @Override
+  public ItemLoader newLoader() {
+    Prefetch prefetch = new Prefetch(node.storage);
+    return (dryRun, retry) -> prefetch.isReady(from -> itemReader.dryRun(from, dryRun), retry);
+  }
+
+  @Override
+  public StorageSpace space() {
+    return node.space();
+  }
+
+  @Override
+  public long storedBytes() {
+    return node.storage.storedBytes().orElse(0);
+  }
+
+  @Override
+  public void reclaimSpace() {
+    node.storage.reclaim();
+  }
+
+  @Override
+  public List<Placement> placements() {
+    return server.groups.all().stream()
+        .map(group -> group.replica)
+        .filter(Replica::isAlive)
+        .map(
+            here ->
+                new Placement(
+                    here.range(),
+                    here.configuration().members().stream().map(node::current).toList()))
+        .toList();
+  }
+
+  @Override
+  public String caller() {
+    return node.callers.current;
+  }
+
+  @Override
+  public LeaderMemory memory() {
+    return node.leaderMemory;
+  }
+
+  @Override
+  public void register(CollectionKind kind, Handler handler) {
+    handlers.register(kind, handler);
+  }
+}

@@ -1,0 +1,59 @@
+package io.kringle.replication.transactions;
+
+import io.kringle.common.Callbacks;
+import io.kringle.common.Result;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Edit.Settle.Step;
+import io.kringle.replication.Transactions;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.records.RecordWrites;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Sends the requests that decide transactions and remove their intents. All may be repeated. */
+final class IntentRequests {
+  /** After this time, the leaders of the keys take over. */
+  private static final Duration TIMEOUT = Transactions.INTENT_TIMEOUT;
+
+  private final RecordWrites writes;
+
+  IntentRequests(RecordWrites writes) {
+    this.writes = writes;
+  }
+
+  /** Takes one step at a key, and reports whether it had the intent and that is committed. */
+  void settle(
+      String key, long transaction, Step step, Duration timeout, Consumer<Result<Boolean>> done) {
+    writes.send(
+        Write.of(key, new Edit.Settle(transaction, step)),
+        0,
+        timeout,
+        result ->
+            done.accept(result.map(outcome -> ((WriteOutcome.Settled) outcome).isCommitted())));
+  }
+
+  /** Takes one step at several keys concurrently. */
+  void settleAll(
+      List<String> keys, long transaction, Step step, Consumer<Result<List<Boolean>>> done) {
+    Callbacks.<String, Result<Boolean>>gather(
+        keys,
+        (key, settled) -> settle(key, transaction, step, TIMEOUT, settled),
+        results -> done.accept(Result.all(results)));
+  }
+
+  /**
+   * Applies a committed transaction. The primary keeps the decision until no other key needs it.
+   */
+  void finish(
+      long transaction, String primary, List<String> others, Consumer<Result<List<Boolean>>> done) {
+    settleAll(
+        others,
+        transaction,
+        Step.APPLY,
+        applied ->
+            applied.proceed(
+                done, all -> settleAll(List.of(primary), transaction, Step.APPLY, done)));
+  }
+}

@@ -1,0 +1,150 @@
+package io.kringle.replication.transactions;
+
+import io.kringle.replication.Edit;
+import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.ReadQueue;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.replication.records.HeldRequests;
+import io.kringle.replication.records.RecordInterceptor;
+import io.kringle.replication.records.RecordLeader;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.records.RecordReader;
+import io.kringle.ring.Id;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Serves the reads of transactions at the leader of an arc, and enforces their turns at its keys.
+ */
+final class TransactionLeader implements LeaderDuty, RecordInterceptor {
+  private final ArcLeader leader;
+  private final Replica replica;
+  private final RecordReader reader;
+  private final KnownIntents intents;
+  private final Tickets tickets;
+  private final TransactionTurns turns;
+
+  TransactionLeader(ArcLeader leader, KnownIntents intents, Tickets tickets) {
+    RecordLeader records = leader.duty(RecordLeader.class);
+    this.leader = leader;
+    this.replica = leader.replica;
+    this.reader = records.reader;
+    this.intents = intents;
+    this.tickets = tickets;
+    this.turns = new TransactionTurns(replica.node.world, replica.node.callers);
+    records.intercept(this);
+  }
+
+  void observe(TransactionMessage.Observe request, Consumer<ClientMessage.Reply> done) {
+    String key = request.key();
+    Id id = Id.ofKey(key);
+    long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+    boolean hasTurn = request.turn().isPresent();
+    request.turn().ifPresent(turn -> tickets.requested(turn.ticket()));
+    ReadQueue.Read read = leader.unlessRestoring(reply -> read(id, key, until, hasTurn, reply));
+    Runnable start =
+        hasTurn
+            ? () -> turns.acquire(key, request.turn().get(), until, () -> read.answer(done), done)
+            : () -> leader.confirm(read, done);
+    leader.inOrder(id, key.length(), Reads.record(id, key), start, done);
+  }
+
+  /** With a turn, the read sees all writes that were admitted before. */
+  private void read(
+      Id id, String key, long until, boolean hasTurn, Consumer<ClientMessage.Reply> done) {
+    Consumer<ClientMessage.Reply> stamped =
+        reply ->
+            done.accept(
+                reply instanceof DataReply.ReadReply record
+                    ? new TransactionMessage.Observed(record, replica.known(), tickets.last())
+                    : reply);
+    if (hasTurn) {
+      reader.readAfterLog(id, key, until, stamped);
+    } else {
+      reader.read(id, key, until, stamped);
+    }
+  }
+
+  void validate(TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+    String key = request.key();
+    Id id = Id.ofKey(key);
+    ReadQueue.Read check = leader.unlessRestoring(reply -> check(id, request, reply));
+    Consumer<ClientMessage.Reply> endTurn =
+        reply -> {
+          turns.release(key, request.turn());
+          done.accept(reply);
+        };
+    leader.inOrder(
+        id, key.length(), Reads.record(id, key), () -> leader.confirm(check, endTurn), done);
+  }
+
+  /**
+   * Checks a record that a transaction has read. A key without a version may have had a value
+   * meanwhile, whose tombstone is already collected.
+   */
+  private void check(
+      Id id, TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+    reader
+        .find(id, request.key(), done)
+        .map(
+            state ->
+                state.intent().isEmpty()
+                    && state.version() == request.version()
+                    && !state.isExpired(replica.clock.now())
+                    && (state.version() > 0 || !state.mayForget(request.index())))
+        .ifPresent(isUnchanged -> done.accept(new TransactionMessage.Validated(isUnchanged)));
+  }
+
+  @Override
+  public boolean intercepts(Attempt write) {
+    RecordMessage.WriteRequest request = write.request();
+    if (request.write().is(Edit.Settle.class)) {
+      return false;
+    }
+    if (request.write().is(Edit.Prepare.class)
+        && turns.isTakenByOther(request.key(), request.turn())) {
+      write.contended();
+      return true;
+    }
+    boolean isDelayed = turns.delays(request);
+    if (isDelayed) {
+      turns.hold(request.key(), request.bytes(), write.until(), write::retry, write::reply);
+    }
+    return isDelayed;
+  }
+
+  @Override
+  public void proposed(RecordMessage.WriteRequest write) {
+    turns.release(write.key(), write.turn());
+  }
+
+  @Override
+  public void decided(RecordMessage.WriteRequest write) {
+    turns.forget(write);
+  }
+
+  @Override
+  public void blocked(String key, StoredState state) {
+    intents.note(key, state);
+  }
+
+  @Override
+  public void sweep(List<WriteBuffer.Row> rows) {
+    for (WriteBuffer.Row row : rows) {
+      if (row.value() instanceof StoredState state) {
+        intents.note(row.key(), state);
+      }
+    }
+  }
+
+  @Override
+  public void endWrites() {
+    turns.end();
+  }
+}

@@ -1,0 +1,137 @@
+package io.kringle.replication.watches;
+
+import io.kringle.common.Callbacks;
+import io.kringle.common.Result;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.requests.LeaderCache;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.watches.HintMessage.ArcReport;
+import io.kringle.replication.watches.HintMessage.Collect;
+import io.kringle.replication.watches.HintMessage.CollectArc;
+import io.kringle.replication.watches.HintMessage.Gap;
+import io.kringle.replication.watches.HintMessage.Report;
+import io.kringle.ring.Arc;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Collects the report of a cell: from its four children, or, if the cell has few nodes, from the
+ * leaders of its arcs. It keeps nothing between two rounds.
+ */
+final class HintCollector {
+  /** The time that a round waits for a silent node. */
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** A cell with more nodes is divided. */
+  static final int MAX_NODES = 6;
+
+  /** The part of its time that each level keeps for its own messages. */
+  private static final Duration MARGIN = Duration.ofMillis(150);
+
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
+  private static final int MAX_REPORT_BYTES = 768 << 10;
+  private static final int GAP_BYTES = 56;
+
+  private final ReplicationContext node;
+  private final OperationClient client;
+
+  HintCollector(OperationClient client) {
+    this.node = client.node;
+    this.client = client;
+  }
+
+  void collect(Collect request, Consumer<Report> done) {
+    Cell cell = request.cell();
+    Duration timeout = Duration.ofMillis(Math.min(request.timeoutMillis(), TIMEOUT.toMillis()));
+    Consumer<List<Report>> join = parts -> done.accept(joined(cell.arc(), parts));
+    if (cell.depth() == Cell.MAX_DEPTH || timeout.compareTo(MIN_TIMEOUT) < 0 || isSmall(cell)) {
+      long deadline = node.deadline(timeout);
+      Callbacks.<Arc, Report>gather(
+          knownArcs(cell.arc()), (part, answered) -> walk(request, part, deadline, answered), join);
+    } else {
+      Callbacks.<Cell, Report>gather(
+          cell.children(), (child, answered) -> ask(child, request, timeout, answered), join);
+    }
+  }
+
+  private boolean isSmall(Cell cell) {
+    LeafSet leaves = node.ring.leafSet();
+    Arc arc = cell.arc();
+    return (leaves.isWholeRing() || (leaves.covers(arc.from()) && leaves.covers(arc.to())))
+        && leaves.peers().stream().filter(leaf -> arc.contains(leaf.id())).count() < MAX_NODES;
+  }
+
+  private void ask(Cell child, Collect request, Duration timeout, Consumer<Report> done) {
+    node.routing.ask(
+        child.centre(),
+        new Collect(
+            child, request.prefixes(), request.isSurvey(), timeout.minus(MARGIN).toMillis()),
+        AskOptions.within(timeout),
+        result ->
+            done.accept(
+                result instanceof Result.Ok<Message> ok && ok.value() instanceof Report report
+                    ? report
+                    : silent(child.arc())));
+  }
+
+  /** Cuts a range at the known borders of arcs, so that their leaders are asked concurrently. */
+  private List<Arc> knownArcs(Arc range) {
+    List<Arc> parts = new ArrayList<>();
+    Arc rest = range;
+    Optional<Arc> known = client.known(rest.from()).map(LeaderCache.Known::arc);
+    while (known.isPresent() && !known.get().covers(rest)) {
+      parts.add(new Arc(rest.from(), known.get().to()));
+      rest = new Arc(known.get().to(), range.to());
+      known = client.known(rest.from()).map(LeaderCache.Known::arc);
+    }
+    parts.add(rest);
+    return parts;
+  }
+
+  /** Asks the leaders of a range, one after the other. */
+  private void walk(Collect request, Arc range, long deadline, Consumer<Report> done) {
+    client.execute(
+        range.from(),
+        new CollectArc(range.from(), request.cell(), request.prefixes(), request.isSurvey()),
+        deadline,
+        result -> {
+          if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
+              && ok.value() instanceof ArcReport reply
+              && reply.arc().contains(range.from()))) {
+            done.accept(silent(range));
+          } else if (reply.arc().covers(range)) {
+            done.accept(reply.report());
+          } else {
+            walk(
+                request,
+                new Arc(reply.arc().to(), range.to()),
+                deadline,
+                rest -> done.accept(joined(range, List.of(reply.report(), rest))));
+          }
+        });
+  }
+
+  private static Report silent(Arc arc) {
+    return new Report(0, List.of(), List.of(), List.of(arc));
+  }
+
+  /** A report that would not fit a message says that anything may have changed. */
+  private static Report joined(Arc range, List<Report> parts) {
+    List<Hint> hints = parts.stream().flatMap(part -> part.hints().stream()).distinct().toList();
+    List<Gap> gaps = parts.stream().flatMap(part -> part.gaps().stream()).toList();
+    List<Arc> silent = parts.stream().flatMap(part -> part.silent().stream()).toList();
+    long bytes =
+        hints.stream().mapToLong(Hint::maxBytes).sum()
+            + (long) GAP_BYTES * (gaps.size() + silent.size());
+    return bytes <= MAX_REPORT_BYTES
+        ? new Report(0, hints, gaps, silent)
+        : new Report(0, List.of(), List.of(new Gap(range, 0)), List.of());
+  }
+}

@@ -1,0 +1,266 @@
+package io.kringle.replication.watches;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.arcs.RaftGroups;
+import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordServer;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.requests.OperationServer;
+import io.kringle.replication.watches.HintMessage.Collect;
+import io.kringle.replication.watches.HintMessage.Noted;
+import io.kringle.replication.watches.HintMessage.Notify;
+import io.kringle.replication.watches.HintMessage.Raise;
+import io.kringle.replication.watches.HintMessage.Recall;
+import io.kringle.replication.watches.HintMessage.Report;
+import io.kringle.replication.watches.HintMessage.Subscribe;
+import io.kringle.replication.watches.HintMessage.Survey;
+import io.kringle.ring.Arc;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * This node's part of the tree that tells watchers when to poll (ADR 48). Hints travel from the
+ * leaders up through the {@linkplain Cell cells} to the root, and down through the cells' relays to
+ * the watchers. All its state is a cache, so any node can take over a cell at any time.
+ */
+public final class HintTree {
+  /** Long enough for the round in progress and for the next. */
+  private static final AskOptions SUBSCRIBE =
+      new AskOptions(HintCollector.TIMEOUT.multipliedBy(2).plusSeconds(1), HintRelay.PERIOD);
+
+  /** Long enough for several rounds, in case many watches open at once. */
+  private static final AskOptions SURVEY = new AskOptions(Duration.ofSeconds(10), HintRelay.PERIOD);
+
+  private static final AskOptions PUSH = AskOptions.within(Duration.ofSeconds(1));
+  private static final long MARK_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** The maximum number of prefixes that a relay asks for, and that the leaders are told. */
+  private static final int RELAY_PREFIXES = 256;
+
+  private static final int ROOT_PREFIXES = 64;
+
+  /** A node has about one cell, and more only if its view of the ring is wrong. */
+  private static final int MAX_CELLS = 32;
+
+  private final ReplicationContext node;
+  private final OperationServer server;
+  private final RaftGroups groups;
+  private final ChangeHistory history;
+  private final HintCollector collector;
+  private final Map<Cell, HintRelay> relays = new LinkedHashMap<>();
+  private final Map<Cell, HintQueue> raised = BoundedMap.lru(MAX_CELLS);
+  private boolean isTrusted = true;
+  private long markedAt;
+
+  public HintTree(OperationClient client) {
+    this.server = client.server;
+    this.history = new ChangeHistory(client.node.world);
+    this.node = client.node;
+    this.groups = server.groups;
+    this.collector = new HintCollector(client);
+  }
+
+  /** Registers the leader and the requests of watches. */
+  public void register(RecordServer records) {
+    records.listen(
+        (arc, changed) ->
+            history.add(
+                arc,
+                changed.stream()
+                    .map(it -> Hints.of(it.key(), arc, it.state().announced()))
+                    .toList()));
+    node.onDataReplaced(history::interrupt);
+    groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
+    server.onFrom(
+        WatchMessage.WatchRequest.class,
+        (sender, request, reply) ->
+            server
+                .leading(request.at(), WatchLeader.class, reply)
+                .ifPresent(here -> here.watch(sender, request, reply)));
+    server.onLeader(
+        HintMessage.CollectArc.class,
+        HintMessage.CollectArc::at,
+        WatchLeader.class,
+        WatchLeader::report);
+  }
+
+  /** Makes this node's watches poll all leaders, so that no node can hide another's changes. */
+  public void distrust() {
+    isTrusted = false;
+  }
+
+  boolean isTrusted() {
+    return isTrusted;
+  }
+
+  /** Passes the hints for this node's own watches to a listener. Call it once. */
+  void onHints(Consumer<List<Hint>> listener) {
+    node.routing.onDeliver(
+        Notify.class,
+        (delivery, push, to) -> {
+          to.reply(new Noted());
+          push.subscriber()
+              .ifPresentOrElse(
+                  cell -> push(cell, push.hints()), () -> listener.accept(push.hints()));
+        });
+  }
+
+  /** Serves other nodes from now on. */
+  public void listen() {
+    markedAt = node.world.now();
+    node.routing.onDeliver(
+        Subscribe.class, (delivery, request, to) -> serve(delivery.origin(), request, to::reply));
+    node.routing.onDeliver(
+        Collect.class, (delivery, request, to) -> collector.collect(request, to::reply));
+    Surveyor surveyor = new Surveyor(node, collector);
+    node.routing.onDeliver(
+        Survey.class, (delivery, request, to) -> surveyor.serve(request, to::reply));
+    node.routing.onDeliver(Recall.class, (delivery, request, to) -> to.reply(recall(request)));
+    node.routing.onDeliver(
+        Raise.class,
+        (delivery, push, to) -> {
+          to.reply(new Noted());
+          push.cell()
+              .parent()
+              .ifPresentOrElse(
+                  parent -> raise(parent, push.hints()), () -> push(Cell.ROOT, push.hints()));
+        });
+  }
+
+  private void serve(Peer from, Subscribe request, Consumer<ClientMessage.Reply> done) {
+    Cell cell = request.relay().orElseGet(() -> Cell.of(node.self().id(), Cell.MAX_DEPTH));
+    if (relays.size() >= MAX_CELLS && !relays.containsKey(cell)) {
+      done.accept(new ClientMessage.Busy());
+    } else {
+      relays.computeIfAbsent(cell, this::newRelay).subscribe(from, request, done);
+    }
+  }
+
+  private HintRelay newRelay(Cell cell) {
+    if (cell.depth() == 0) {
+      return new HintRelay(node, ROOT_PREFIXES, this::collect);
+    }
+    return new HintRelay(
+        node,
+        RELAY_PREFIXES,
+        (prefixes, done) -> {
+          Cell parent = cell.depth() == Cell.MAX_DEPTH ? ownCell() : cell.parent().orElseThrow();
+          Subscribe request = new Subscribe(Optional.of(parent), Optional.of(cell), prefixes);
+          node.routing.ask(
+              parent.centre(),
+              request,
+              SUBSCRIBE,
+              timed(result -> done.accept(result.fold(Optional::of, failure -> Optional.empty()))));
+        });
+  }
+
+  private void collect(List<String> prefixes, Consumer<Optional<TimedReport>> done) {
+    long askedAt = node.world.clock();
+    collector.collect(
+        new Collect(Cell.ROOT, prefixes, false, HintCollector.TIMEOUT.toMillis()),
+        report -> done.accept(Optional.of(new TimedReport(report, askedAt, node.world.clock()))));
+  }
+
+  /** Fetches a report for this node's own watches, and renews their subscription. */
+  void subscribe(List<String> prefixes, Consumer<Result<TimedReport>> done) {
+    if (!node.self().isClient()) {
+      Cell cell = ownCell();
+      List<String> few = new Interest(prefixes).coarsened(RELAY_PREFIXES).prefixes();
+      Subscribe request = new Subscribe(Optional.of(cell), Optional.empty(), few);
+      node.routing.ask(cell.centre(), request, SUBSCRIBE, timed(done));
+    } else {
+      // A client has a connection to the closest member anyway.
+      Subscribe request = new Subscribe(Optional.empty(), Optional.empty(), prefixes);
+      node.ring
+          .closestMember(node.self().id(), any -> true)
+          .ifPresentOrElse(
+              member -> node.routing.ask(member, request, SUBSCRIBE, timed(done)),
+              () -> node.routing.ask(node.self().id(), request, SUBSCRIBE, timed(done)));
+    }
+  }
+
+  /** Finds the arcs that a new watch must poll for the first state of a prefix. */
+  void survey(String prefix, Consumer<Result<TimedReport>> done) {
+    Survey request = new Survey(new Interest(List.of(prefix)).prefixes().get(0));
+    node.routing.ask(Cell.ROOT.centre(), request, SURVEY, timed(done));
+  }
+
+  private Consumer<Result<Message>> timed(Consumer<Result<TimedReport>> done) {
+    long askedAt = node.world.clock();
+    return result ->
+        done.accept(
+            result.then(
+                reply ->
+                    reply instanceof Report report
+                        ? Result.ok(new TimedReport(report, askedAt, node.world.clock()))
+                        : Result.failed(Failure.Kind.UNAVAILABLE, "the relay has no report")));
+  }
+
+  /** Returns the largest cell around this node that has few nodes, judging by the leaves. */
+  private Cell ownCell() {
+    LeafSet leaves = node.ring.leafSet();
+    double nodes = leaves.peers().size() / (leaves.isWholeRing() ? 1 : leaves.span());
+    int depth = 0;
+    while (nodes >= HintCollector.MAX_NODES && depth < Cell.MAX_DEPTH - 1) {
+      nodes /= 4;
+      depth++;
+    }
+    return Cell.of(node.self().id(), depth);
+  }
+
+  private void raise(Cell cell, List<Hint> hints) {
+    hints.forEach(raised.computeIfAbsent(cell, this::newQueue)::add);
+  }
+
+  private HintQueue newQueue(Cell cell) {
+    return new HintQueue(
+        node.world,
+        UnaryOperator.identity(),
+        hints -> node.routing.ask(cell.centre(), new Raise(cell, hints), PUSH, result -> {}));
+  }
+
+  private void push(Cell cell, List<Hint> hints) {
+    Optional.ofNullable(relays.get(cell)).ifPresent(relay -> relay.push(hints));
+  }
+
+  private ClientMessage.Reply recall(Recall request) {
+    Arc arc = request.arc();
+    return groups
+        .at(arc.from())
+        .map(group -> group.replica)
+        .filter(here -> isIntact(here) && here.range().covers(arc))
+        .filter(here -> here.applied() >= request.index())
+        .<ClientMessage.Reply>map(here -> history.report(arc, any -> true, ChangeHistory.MAX_HINTS))
+        .orElse(ClientMessage.NotLeader.UNKNOWN);
+  }
+
+  private static boolean isIntact(Replica replica) {
+    return replica.isAlive() && !replica.isInstalling() && !replica.isRepairing();
+  }
+
+  /** Drops what has expired. Call it about twice a second. */
+  public void tick() {
+    relays.values().removeIf(HintRelay::expire);
+    history.expire();
+    if (node.world.now() - markedAt >= MARK_INTERVAL_NANOS) {
+      markedAt = node.world.now();
+      groups.all().stream()
+          .map(group -> group.replica)
+          .filter(HintTree::isIntact)
+          .forEach(here -> history.mark(here.range(), here.known()));
+    }
+  }
+}

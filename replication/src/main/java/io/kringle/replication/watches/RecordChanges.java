@@ -1,0 +1,301 @@
+package io.kringle.replication.watches;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.KeyWalk;
+import io.kringle.replication.records.RecordMachine;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the records that changed after a Raft log index, for watchers. Every record stores the
+ * index of its version. Recently changed keys are cached; older changes need a chunked scan. The
+ * first state of a prefix comes from the key index.
+ *
+ * <p>An instance for {@linkplain WatchMessage.WatchRequest#isInvalidation invalidations} reports
+ * intents too. It orders records by the last entry that has touched them, which never decreases.
+ *
+ * <p>Invariants: each key that changed after {@code since} is cached under its latest index; there
+ * are at most {@value #MAX_KEYS}.
+ */
+final class RecordChanges {
+  private static final int MAX_KEYS = 1_024;
+  private static final int LOOK_BACK = 512;
+  private static final int LOOK_BACK_BYTES = 4 << 20;
+  private static final int CHUNK_BYTES = 256 * 1024;
+
+  private final Replica replica;
+  private final TreeMap<Long, ArcStorage.RecordKey> byIndex = new TreeMap<>();
+  private final Map<String, Long> indexOf = new HashMap<>();
+  private final boolean isInvalidation;
+  private long since;
+
+  /** Starts with the keys at the end of the log, so that no watch needs a scan after a failover. */
+  RecordChanges(Replica replica, boolean isInvalidation) {
+    this.replica = replica;
+    this.isInvalidation = isInvalidation;
+    this.since = start(replica);
+    Stream<Entry> entries =
+        LongStream.rangeClosed(since + 1, replica.applied()).mapToObj(replica.log::entry);
+    for (String key : changedKeys(replica, entries)) {
+      Optional<StoredState> state = RecordMachine.of(replica).read(Id.ofKey(key), key);
+      state.ifPresentOrElse(each -> update(key, each), () -> since = replica.applied());
+    }
+  }
+
+  private static long start(Replica replica) {
+    return Math.max(replica.log.base(), replica.applied() - LOOK_BACK);
+  }
+
+  private static Set<String> changedKeys(Replica replica, Stream<Entry> entries) {
+    Set<String> keys = new LinkedHashSet<>();
+    entries.forEach(
+        entry -> {
+          if (entry instanceof Entry.Put put) {
+            keys.add(put.write().key());
+          } else if (entry instanceof Entry.Expire expire) {
+            keys.add(expire.key());
+          } else if (entry instanceof Entry.RestoreRow restore
+              && !StorageKeys.isReserved(restore.key())) {
+            keys.add(restore.key());
+          }
+        });
+    keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
+    return keys;
+  }
+
+  /** Reads what the constructor will read. */
+  static void dryRunStart(StorageReader reader, Replica replica) {
+    Stream<Entry> entries =
+        reader.log(replica.arc, start(replica) + 1, replica.applied(), LOOK_BACK_BYTES).stream()
+            .map(stored -> (Entry) replica.node.codec.decode(stored.entry().array()));
+    changedKeys(replica, entries).forEach(key -> reader.record(Id.ofKey(key), key));
+  }
+
+  /** Reads what {@link #changesFor} will read, also if there is no instance yet. */
+  static void dryRun(
+      StorageReader reader,
+      Replica replica,
+      Optional<RecordChanges> known,
+      WatchMessage.WatchRequest request) {
+    Arc arc = request.within(replica.range());
+    long after = request.after();
+    if (after == WatchMessage.WatchRequest.FROM_NOW) {
+      return;
+    }
+    long since = known.map(changes -> changes.since).orElseGet(() -> start(replica));
+    if (request.exact()) {
+      reader.record(arc.from(), request.text());
+    } else if (request.target() == 0 && after >= since) {
+      known.ifPresent(changes -> changes.readRecent(reader, arc, request));
+    } else if (after == 0) {
+      new KeyWalk(replica, arc, MAX_KEYS, request.values(), (key, state) -> true)
+          .dryRun(reader, request.text(), request.fromKey());
+    } else {
+      reader.scan(arc, Optional.empty(), CHUNK_BYTES);
+    }
+  }
+
+  private void readRecent(StorageReader reader, Arc arc, WatchMessage.WatchRequest request) {
+    long bytes = 0;
+    for (ArcStorage.RecordKey at : byIndex.tailMap(request.after(), false).values()) {
+      // A stored record is larger than its change.
+      if (bytes <= 2L * CHUNK_BYTES && arc.contains(at.id()) && request.matches(at.key())) {
+        bytes += reader.record(at.id(), at.key()).map(record -> record.size()).orElse(0);
+      }
+    }
+  }
+
+  private long position(StoredState state) {
+    return isInvalidation ? state.index() : state.changed();
+  }
+
+  void update(String key, StoredState state) {
+    long index = position(state);
+    Long before = indexOf.get(key);
+    if (index <= since || (before != null && before == index)) {
+      return;
+    }
+    if (before != null) {
+      byIndex.remove(before);
+    }
+    indexOf.put(key, index);
+    byIndex.put(index, new ArcStorage.RecordKey(Id.ofKey(key), key));
+    if (byIndex.size() > MAX_KEYS) {
+      Map.Entry<Long, ArcStorage.RecordKey> eldest = byIndex.pollFirstEntry();
+      indexOf.remove(eldest.getValue().key());
+      since = eldest.getKey();
+    }
+  }
+
+  /**
+   * Whether the answer to a request is one chunk of a {@link CatchUpScan}, unless it is a reset.
+   */
+  boolean needsScan(WatchMessage.WatchRequest request) {
+    return !request.exact()
+        && request.after() > 0
+        && (request.target() != 0 || request.after() < since);
+  }
+
+  /** Answers from the applied state; empty if a record is corrupt. */
+  Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
+    Arc arc = request.within(replica.range());
+    long after = request.after();
+    boolean mayMiss = !request.exact() && after > 0 && after < replica.watermark().index();
+    boolean isUnplaced = after == WatchMessage.WatchRequest.FROM_NOW && request.lagMillis() > 0;
+    // An index from the future stems from a log that a forced recovery has discarded.
+    if (mayMiss || isUnplaced || after > replica.applied()) {
+      return Optional.of(reply(arc, 0, false, true, List.of()));
+    }
+    if (after == WatchMessage.WatchRequest.FROM_NOW) {
+      return Optional.of(reply(arc, replica.known(), true, false, List.of()));
+    }
+    if (request.exact()) {
+      return keyChange(arc, request);
+    }
+    if (needsScan(request)) {
+      return walk(arc, request);
+    }
+    // The index has no tombstones, which only the first state can do without.
+    boolean isCached = request.target() == 0 && after >= since;
+    return isCached ? recentChanges(arc, request) : walkByKey(arc, request);
+  }
+
+  private static WatchMessage.WatchReply reply(
+      Arc arc, long upTo, boolean all, boolean reset, List<WatchMessage.Change> changes) {
+    return new WatchMessage.WatchReply(
+        arc.to(), arc.to(), upTo, all, reset, changes, Optional.empty());
+  }
+
+  /** Reports the state of a key if it has changed, or if its tombstone may have been collected. */
+  private Optional<WatchMessage.WatchReply> keyChange(Arc arc, WatchMessage.WatchRequest request) {
+    long after = request.after();
+    return RecordMachine.of(replica)
+        .read(arc.from(), request.text())
+        .map(
+            state -> {
+              boolean mayBeGone = state.version() == 0 && after < replica.watermark().index();
+              boolean isNews = after == 0 || state.changed() > after || mayBeGone;
+              List<WatchMessage.Change> changes =
+                  isNews ? List.of(change(request.text(), state, request)) : List.of();
+              return reply(arc, replica.known(), true, false, changes);
+            });
+  }
+
+  private Optional<WatchMessage.WatchReply> recentChanges(
+      Arc arc, WatchMessage.WatchRequest request) {
+    List<WatchMessage.Change> changes = new ArrayList<>();
+    long upTo = request.after();
+    int bytes = 0;
+    for (Map.Entry<Long, ArcStorage.RecordKey> each :
+        byIndex.tailMap(request.after(), false).entrySet()) {
+      ArcStorage.RecordKey at = each.getValue();
+      if (arc.contains(at.id()) && request.matches(at.key())) {
+        Optional<StoredState> state = RecordMachine.of(replica).read(at.id(), at.key());
+        if (state.isEmpty()) {
+          replica.damaged(at.id());
+          return Optional.empty();
+        }
+        WatchMessage.Change change = change(at.key(), state.get(), request);
+        bytes += size(change);
+        if (bytes > CHUNK_BYTES && !changes.isEmpty()) {
+          return Optional.of(reply(arc, upTo, false, false, changes));
+        }
+        if (isNews(request, state.get())) {
+          changes.add(change);
+        }
+      }
+      upTo = each.getKey();
+    }
+    return Optional.of(reply(arc, replica.known(), true, false, changes));
+  }
+
+  /** Scans one chunk. The target index defers concurrent changes, so that none is sent twice. */
+  private Optional<WatchMessage.WatchReply> walk(Arc arc, WatchMessage.WatchRequest request) {
+    long target = request.target() == 0 ? replica.known() : request.target();
+    List<ArcStorage.StoredRecord> chunk =
+        replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
+    List<WatchMessage.Change> changes = new ArrayList<>();
+    for (ArcStorage.StoredRecord item : chunk) {
+      Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
+      if (stored.isEmpty()) {
+        replica.damaged(item.id());
+        return Optional.empty();
+      }
+      if (stored.get() instanceof StoredState state
+          && position(state) > request.after()
+          && position(state) <= target
+          && request.matches(item.key())
+          && isNews(request, state)) {
+        changes.add(change(item.key(), state, request));
+      }
+    }
+    Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
+    return Optional.of(
+        new WatchMessage.WatchReply(
+            end, arc.to(), target, false, false, changes, Optional.empty()));
+  }
+
+  /** As {@link #walk}, but reads only the records with the prefix. */
+  private Optional<WatchMessage.WatchReply> walkByKey(Arc arc, WatchMessage.WatchRequest request) {
+    long target = request.target() == 0 ? replica.known() : request.target();
+    List<WatchMessage.Change> changes = new ArrayList<>();
+    KeyWalk walk =
+        new KeyWalk(
+            replica,
+            arc,
+            MAX_KEYS,
+            request.values(),
+            (key, state) ->
+                position(state) <= target
+                    && isNews(request, state)
+                    && changes.add(change(key, state, request)));
+    Optional<String> next = walk.run(request.text(), request.fromKey());
+    boolean all = request.target() == 0 && next.isEmpty();
+    return walk.isDamaged()
+        ? Optional.empty()
+        : Optional.of(
+            new WatchMessage.WatchReply(arc.to(), arc.to(), target, all, false, changes, next));
+  }
+
+  /** A watch that has received nothing yet needs no tombstones. */
+  private static boolean isNews(WatchMessage.WatchRequest request, StoredState state) {
+    return request.after() > 0
+        || (request.isInvalidation() ? state.isIndexed() : state.value().isPresent());
+  }
+
+  private static WatchMessage.Change change(
+      String key, StoredState state, WatchMessage.WatchRequest request) {
+    return new WatchMessage.Change(
+        key,
+        state
+            .intent()
+            .filter(intent -> request.isInvalidation())
+            .map(Intent::version)
+            .orElse(state.version()),
+        state.value().isPresent(),
+        state.value().filter(value -> request.values()),
+        state.contentType().filter(type -> request.values()));
+  }
+
+  private static int size(WatchMessage.Change change) {
+    return change.key().length() + change.value().map(value -> value.size()).orElse(0);
+  }
+}

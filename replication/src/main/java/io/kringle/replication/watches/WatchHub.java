@@ -1,0 +1,284 @@
+package io.kringle.replication.watches;
+
+import io.kringle.common.Timer;
+import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.raft.ReadQueue;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordMachine;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Answers long polls for changes of watched keys, at the leader. A request without changes is held
+ * until a change occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a
+ * watch. Keys and prefixes have a limit each, of which a sender may hold as much as is still free.
+ * Beyond that, a request is answered at once. The {@linkplain CatchUpScan scans} in progress are
+ * limited in the same way, and a further one is rejected.
+ *
+ * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
+ * {@code keys}.
+ */
+public final class WatchHub {
+  /** The maximum time for which a request is held. */
+  public static final Duration HOLD = OperationClient.MAX_HOLD;
+
+  private static final int MAX_KEYS = 4_096;
+  private static final int MAX_PREFIXES = 256;
+  private static final int MAX_SCANS = 16;
+  private static final int OLD_ENTRIES = 256;
+  private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
+
+  private final Replica replica;
+  private final ChangeHistory history;
+  private final Reader reader;
+
+  /** The sender of each scan in progress. */
+  private final List<Id> scans = new ArrayList<>();
+
+  /** Ordered by deadline. */
+  private final Set<Held> held = new LinkedHashSet<>();
+
+  private final Set<Held> prefixes = new LinkedHashSet<>();
+  private final Map<String, Set<Held>> keys = new HashMap<>();
+
+  private final Map<Share, Integer> shares = new HashMap<>();
+
+  /** Created by the first request of each kind: whether it is for invalidations. */
+  private final Map<Boolean, RecordChanges> changes = new TreeMap<>();
+
+  /** No held request for a prefix has a change up to this log index. */
+  private long quietUpTo;
+
+  private Arc range;
+  private Timer timer = Timer.NONE;
+
+  /** Runs a read within this term, once its rows are in memory; otherwise calls {@code done}. */
+  interface Reader {
+    void read(Reads rows, ReadQueue.Read read, Consumer<ClientMessage.Reply> done);
+  }
+
+  /** Identifies the requests of one sender for keys, or for prefixes. */
+  private record Share(Id sender, boolean exact) {}
+
+  /** A held request, compared by identity. */
+  private static final class Held {
+    final Share share;
+    final WatchMessage.WatchRequest request;
+    final long until;
+    final Consumer<ClientMessage.Reply> done;
+
+    Held(
+        Share share,
+        WatchMessage.WatchRequest request,
+        long until,
+        Consumer<ClientMessage.Reply> done) {
+      this.share = share;
+      this.request = request;
+      this.until = until;
+      this.done = done;
+    }
+  }
+
+  WatchHub(Replica replica, ChangeHistory history, Reader reader) {
+    this.history = history;
+    this.replica = replica;
+    this.reader = reader;
+    this.range = replica.range();
+  }
+
+  /** Handles a request that arrived before leadership was confirmed, so no reply knew more. */
+  void handle(Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    if (changesFor(request).isEmpty()) {
+      changes.put(request.isInvalidation(), new RecordChanges(replica, request.isInvalidation()));
+    }
+    respond(sender, request, reply -> replyOrHold(sender, request, reply, done));
+  }
+
+  private void replyOrHold(
+      Id sender,
+      WatchMessage.WatchRequest request,
+      ClientMessage.Reply reply,
+      Consumer<ClientMessage.Reply> done) {
+    boolean isNews =
+        !(reply instanceof WatchMessage.WatchReply changed)
+            || !changed.changes().isEmpty()
+            || changed.reset()
+            || !changed.all()
+            || !changed.arcEnd().equals(request.to());
+    Share share = new Share(sender, request.exact());
+    int free =
+        request.exact()
+            ? MAX_KEYS - (held.size() - prefixes.size())
+            : MAX_PREFIXES - prefixes.size();
+    if (isNews || !request.hold() || shares.getOrDefault(share, 0) >= free) {
+      done.accept(reply);
+    } else {
+      hold(share, skipped(request), done);
+    }
+  }
+
+  /** Reads what {@link #handle} will read. */
+  void dryRun(StorageReader reader, WatchMessage.WatchRequest request) {
+    if (changesFor(request).isEmpty()) {
+      RecordChanges.dryRunStart(reader, replica);
+    }
+    if (replica.range().contains(request.at())) {
+      RecordChanges.dryRun(reader, replica, changesFor(request), skipped(request));
+    }
+  }
+
+  private Optional<RecordChanges> changesFor(WatchMessage.WatchRequest request) {
+    return Optional.ofNullable(changes.get(request.isInvalidation()));
+  }
+
+  private void respond(
+      Id sender, WatchMessage.WatchRequest asked, Consumer<ClientMessage.Reply> done) {
+    if (!replica.range().contains(asked.at())) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    WatchMessage.WatchRequest request = skipped(asked);
+    if (changesFor(request).filter(each -> each.needsScan(request)).isEmpty()) {
+      done.accept(answer(request));
+    } else if (Collections.frequency(scans, sender) >= MAX_SCANS - scans.size()) {
+      done.accept(new ClientMessage.Busy());
+    } else {
+      scans.add(sender);
+      Consumer<ClientMessage.Reply> ended =
+          reply -> {
+            scans.remove(sender);
+            done.accept(reply);
+          };
+      new CatchUpScan(replica.node.world, request, this::readChunk, ended).take(answer(request));
+    }
+  }
+
+  private void readChunk(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    reader.read(from -> dryRun(from, request), reply -> reply.accept(answer(request)), done);
+  }
+
+  private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
+    if (!replica.range().contains(request.at())) {
+      return ClientMessage.NotLeader.UNKNOWN;
+    }
+    return changesFor(request)
+        .flatMap(each -> each.changesFor(request))
+        .<ClientMessage.Reply>map(changed -> changed)
+        .orElse(ClientMessage.NotLeader.UNKNOWN);
+  }
+
+  /** A resting watch may have no index, or one so old that it would cause a scan or a reset. */
+  private WatchMessage.WatchRequest skipped(WatchMessage.WatchRequest request) {
+    long after = request.after();
+    boolean isOld =
+        after <= WatchMessage.WatchRequest.LOG_START
+            || after < Math.max(replica.watermark().index(), replica.applied() - OLD_ENTRIES);
+    if (request.exact() || request.lagMillis() == 0 || after == 0 || !isOld) {
+      return request;
+    }
+    return request.startingAfter(
+        history.skip(
+            request.within(replica.range()),
+            request.text(),
+            after,
+            Duration.ofMillis(request.lagMillis()).toNanos(),
+            replica.known()));
+  }
+
+  private void hold(
+      Share share, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    Held waiting = new Held(share, request, replica.node.world.now() + HOLD.toNanos(), done);
+    held.add(waiting);
+    shares.merge(share, 1, Integer::sum);
+    if (request.exact()) {
+      keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
+    } else {
+      prefixes.add(waiting);
+    }
+    if (timer == Timer.NONE) {
+      timer = replica.node.world.after(HOLD, this::onTimeout);
+    }
+  }
+
+  /** Releases the requests for the changed records, or all requests if the range changed. */
+  void applied(List<RecordMachine.Touched> touched) {
+    changes
+        .values()
+        .forEach(each -> touched.forEach(record -> each.update(record.key(), record.state())));
+    if (held.isEmpty()) {
+      range = replica.range();
+    } else if (!replica.range().equals(range)) {
+      range = replica.range();
+      release(List.copyOf(held));
+    } else {
+      Set<Held> concerned = new LinkedHashSet<>();
+      for (RecordMachine.Touched record : touched) {
+        concerned.addAll(keys.getOrDefault(record.key(), NO_REQUESTS));
+        prefixes.stream()
+            .filter(each -> each.request.matches(record.key()))
+            .forEach(concerned::add);
+      }
+      release(List.copyOf(concerned));
+    }
+    quietUpTo = replica.known();
+  }
+
+  private void onTimeout() {
+    timer = Timer.NONE;
+    long now = replica.node.world.now();
+    List<Held> due = new ArrayList<>();
+    for (Held each : held) {
+      if (each.until > now) {
+        timer = replica.node.world.after(Duration.ofNanos(each.until - now), this::onTimeout);
+        break;
+      }
+      due.add(each);
+    }
+    release(due);
+  }
+
+  /** Removes all requests before replying, as a reply may trigger the next request. */
+  private void release(List<Held> some) {
+    some.forEach(this::drop);
+    some.forEach(each -> respond(each.share.sender(), advanced(each.request), each.done));
+  }
+
+  /** Skips the changes of other keys. On a busy arc they leave the cache, which forces a scan. */
+  private WatchMessage.WatchRequest advanced(WatchMessage.WatchRequest request) {
+    return request.exact() ? request : request.startingAfter(Math.max(request.after(), quietUpTo));
+  }
+
+  private void drop(Held waiting) {
+    held.remove(waiting);
+    shares.computeIfPresent(waiting.share, (same, count) -> count == 1 ? null : count - 1);
+    prefixes.remove(waiting);
+    keys.computeIfPresent(
+        waiting.request.text(),
+        (key, waitingForIt) -> {
+          waitingForIt.remove(waiting);
+          return waitingForIt.isEmpty() ? null : waitingForIt;
+        });
+  }
+
+  /** Redirects all requests after a step-down. */
+  void end() {
+    timer.cancel();
+    List<Held> all = List.copyOf(held);
+    all.forEach(this::drop);
+    all.forEach(each -> each.done.accept(ClientMessage.NotLeader.UNKNOWN));
+  }
+}

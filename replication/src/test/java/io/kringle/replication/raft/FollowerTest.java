@@ -1,0 +1,185 @@
+package io.kringle.replication.raft;
+
+import static io.kringle.replication.raft.ReplicaFixture.ARC;
+import static io.kringle.replication.raft.ReplicaFixture.peer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageSpace;
+import io.kringle.replication.Write;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a follower takes over from a leader's log, and what it answers. */
+final class FollowerTest {
+  private static final Peer LEADER = peer(2);
+  private static final Peer OTHER = peer(3);
+  private static final Id MIDDLE = Id.ofHex("8".repeat(40));
+
+  private final ReplicaFixture here = new ReplicaFixture(peer(1), LEADER, OTHER);
+  private final Follower follower =
+      new Follower(here.replica, here, here.applier, new RecordConsistency(here.replica));
+  private final MessageDispatcher inbox = new MessageDispatcher();
+
+  @BeforeEach
+  void listen() {
+    here.follower = Optional.of(follower);
+    follower.listen(inbox);
+  }
+
+  private void append(
+      Peer from, long term, long previous, long previousTerm, long commit, Entry... entries) {
+    List<Bytes> encoded =
+        Stream.of(entries).map(each -> Bytes.of(here.codec.encode(each))).toList();
+    inbox.received(
+        from,
+        new LogMessage.Append(
+            ARC, 1, term, previous, previousTerm, encoded, commit, 0, 0, 0, Optional.empty(), 0));
+  }
+
+  private LogMessage.AppendReply answerTo(Peer from) {
+    here.save();
+    List<LogMessage.AppendReply> answers = here.world.take(LogMessage.AppendReply.class, from);
+    assertThat(answers).hasSize(1);
+    return answers.get(0);
+  }
+
+  private List<Long> terms() {
+    Log log = here.replica.log;
+    return LongStream.rangeClosed(1, log.last()).mapToObj(log::termAt).toList();
+  }
+
+  @Test
+  void entriesAreAcceptedOnceTheyAreOnDisk() {
+    append(LEADER, 1, 0, 0, 0, new Entry.Noop(1), new Entry.Noop(1));
+    assertThat(here.world.take(LogMessage.AppendReply.class, LEADER)).isEmpty();
+    LogMessage.AppendReply answer = answerTo(LEADER);
+    assertThat(answer.accepted()).isTrue();
+    assertThat(answer.index()).isEqualTo(2);
+  }
+
+  @Test
+  void acknowledgesEntryAtOnceAndAppliesItWhenItsRecordIsLoaded() {
+    here.disk.cache.evict("k");
+    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
+    append(LEADER, 1, 0, 0, 2, new Entry.Noop(1), new Entry.Put(1, new OpId(1, 1), write, 0, 0));
+    assertThat(answerTo(LEADER).index()).isEqualTo(2);
+    assertThat(here.replica.applied()).isEqualTo(1);
+
+    here.world.run(here.disk.cache.loadTime);
+
+    assertThat(answerTo(LEADER).commit()).isEqualTo(2);
+    assertThat(here.replica.applied()).isEqualTo(2);
+  }
+
+  @Test
+  void acknowledgesOnlyALimitedNumberOfEntriesBeyondAMiss() {
+    here.disk.cache.evict("k");
+    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
+    append(LEADER, 1, 0, 0, 1, new Entry.Put(1, new OpId(1, 1), write, 0, 0));
+    for (long last = 1; last <= Follower.MAX_LAG; last++) {
+      append(LEADER, 1, last, 1, last, new Entry.Noop(1));
+    }
+    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG);
+
+    here.world.run(here.disk.cache.loadTime);
+
+    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG + 1);
+  }
+
+  @Test
+  void rejectsAppendAfterGapAndReportsLastIndex() {
+    here.haveLog(1, 1);
+    append(LEADER, 2, 5, 2, 0, new Entry.Noop(2));
+    LogMessage.AppendReply answer = answerTo(LEADER);
+    assertThat(answer.accepted()).isFalse();
+    assertThat(answer.index()).isEqualTo(2);
+    assertThat(terms()).containsExactly(1L, 1L);
+  }
+
+  /** Raft, section 5.3: one answer for each term that differs, not for each entry. */
+  @Test
+  void rejectionSkipsAllEntriesOfConflictingTerm() {
+    here.haveLog(1, 2, 2, 2);
+    append(LEADER, 4, 4, 3, 0, new Entry.Noop(4));
+    LogMessage.AppendReply answer = answerTo(LEADER);
+    assertThat(answer.accepted()).isFalse();
+    assertThat(answer.index()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyEntriesThatDifferAreReplaced() {
+    here.haveLog(1, 1, 2, 2);
+    append(LEADER, 3, 0, 0, 0, new Entry.Noop(1), new Entry.Noop(1));
+    assertThat(terms()).as("a message that was overtaken").containsExactly(1L, 1L, 2L, 2L);
+    append(LEADER, 3, 1, 1, 0, new Entry.Noop(1), new Entry.Noop(3));
+    assertThat(terms()).containsExactly(1L, 1L, 3L);
+  }
+
+  /** Seed 14 of the store: the arc was not split twice, but by another leader. */
+  @Test
+  void acceptsSplitEntryThatReplacesUncommittedSplit() {
+    here.haveLog(1);
+    here.replica.append(new Entry.Split(2, MIDDLE));
+    append(LEADER, 3, 2, 3, 0, new Entry.Split(3, MIDDLE));
+    LogMessage.AppendReply answer = answerTo(LEADER);
+    assertThat(answer.accepted()).isFalse();
+    assertThat(answer.index()).isEqualTo(1);
+    append(LEADER, 3, 1, 1, 0, new Entry.Noop(3), new Entry.Split(3, MIDDLE));
+    assertThat(terms()).containsExactly(1L, 3L, 3L);
+  }
+
+  /** The entries behind those that the leader has sent may be another leader's. */
+  @Test
+  void commitsOnlyEntriesKnownToMatchLeaderLog() {
+    here.haveLog(1, 1, 1);
+    append(LEADER, 2, 0, 0, 3, new Entry.Noop(1));
+    assertThat(here.replica.commit()).isEqualTo(1);
+    assertThat(here.replica.applied()).isEqualTo(1);
+  }
+
+  @Test
+  void rejectsAppendFromOlderTermAndReportsCurrentTerm() {
+    here.follow(2, Optional.of(LEADER));
+    append(OTHER, 1, 0, 0, 0, new Entry.Noop(1));
+    LogMessage.AppendReply answer = answerTo(OTHER);
+    assertThat(answer.accepted()).isFalse();
+    assertThat(answer.term()).isEqualTo(2);
+    assertThat(here.replica.leader()).contains(LEADER);
+    assertThat(here.replica.log.last()).isZero();
+  }
+
+  /** One message is taken over as a whole or not at all. */
+  @Test
+  void ignoresWholeAppendContainingEntryFromFutureTerm() {
+    append(LEADER, 1, 0, 0, 0, new Entry.Noop(1), new Entry.Noop(2));
+    here.save();
+    assertThat(here.world.take(LogMessage.AppendReply.class, LEADER)).isEmpty();
+    assertThat(here.replica.log.last()).isZero();
+    assertThat(here.replica.leader()).isEmpty();
+  }
+
+  @Test
+  void followerWithFullDiskAcceptsEntriesOnlyUpToFirstPut() {
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL), 0);
+    Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
+    Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);
+    append(LEADER, 1, 0, 0, 3, new Entry.Noop(1), value, new Entry.Noop(1));
+    LogMessage.AppendReply answer = answerTo(LEADER);
+    assertThat(answer.accepted()).isTrue();
+    assertThat(answer.index()).isEqualTo(1);
+    assertThat(answer.hasSpace()).isFalse();
+    assertThat(here.replica.commit()).isEqualTo(1);
+  }
+}
