@@ -13,6 +13,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.watches.WatchObserver;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;

@@ -50,9 +50,9 @@ import java.util.random.RandomGenerator;
  * each node.
  */
 public final class Cluster {
-  static final Duration TIMEOUT = Duration.ofSeconds(5);
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  final Simulation simulation;
+  public final Simulation simulation;
   final RandomGenerator random;
   final ReplicationConfig config;
   final Map<Id, Node> nodes = new TreeMap<>();
@@ -66,24 +66,24 @@ public final class Cluster {
   private Set<Id> cutOff = new LinkedHashSet<>();
 
   /** Messages that are lost on the way. */
-  Predicate<Message> lost = message -> false;
+  public Predicate<Message> lost = message -> false;
 
   /** Sees the protocol of each node in each of its lives, before it starts. */
-  Consumer<Replication> assembled = replication -> {};
+  public Consumer<Replication> assembled = replication -> {};
 
   /** Sees every message that is sent. */
-  Consumer<Message> tap = message -> {};
+  public Consumer<Message> tap = message -> {};
 
-  Cluster(long seed) {
+  public Cluster(long seed) {
     this(seed, ReplicationConfig.DEFAULT);
   }
 
-  Cluster(long seed, ReplicationConfig config) {
+  public Cluster(long seed, ReplicationConfig config) {
     this(config, seed, wire -> new Simulation(seed, wire));
   }
 
   /** The same with nodes that are as far from each other. */
-  Cluster(long seed, ReplicationConfig config, Latencies latencies) {
+  public Cluster(long seed, ReplicationConfig config, Latencies latencies) {
     this(config, seed, wire -> new Simulation(seed, latencies, wire));
   }
 
@@ -111,10 +111,10 @@ public final class Cluster {
   }
 
   /** One node, over all of its lives. */
-  final class Node {
-    final int number;
-    Peer peer;
-    Disk disk = new Disk();
+  public final class Node {
+    public final int number;
+    public Peer peer;
+    public Disk disk = new Disk();
     boolean up;
 
     /** How long it is reached by others already, before it recovers what its storage holds. */
@@ -126,19 +126,19 @@ public final class Cluster {
     /** How often it was told that its disk is an old copy. */
     int timesOutdated;
 
-    FakeRing ring;
-    Replication replication;
-    FakeRouting routing;
-    World world;
+    public FakeRing ring;
+    public Replication replication;
+    public FakeRouting routing;
+    public World world;
     private final Map<Long, Long> checked = new HashMap<>();
 
-    Node(int number) {
+    public Node(int number) {
       this.number = number;
       this.peer =
           new Peer(Id.ofKey("node " + number), new Endpoint("10.0.0.1", 1_000 + number), number);
     }
 
-    void start(boolean first) {
+    public void start(boolean first) {
       up = true;
       left.remove(peer.id());
       ring = new FakeRing(peer);
@@ -192,12 +192,12 @@ public final class Cluster {
       };
     }
 
-    ServiceHost serviceHost() {
+    public ServiceHost serviceHost() {
       return new ServiceHost(world, codec(), ring, replication.collections());
     }
 
     /** The node's replicas. */
-    List<RaftGroup> groups() {
+    public List<RaftGroup> groups() {
       return List.copyOf(replication.groups.all());
     }
 
@@ -206,14 +206,14 @@ public final class Cluster {
       groups().forEach(group -> safety.check(peer, group, checked));
     }
 
-    void kill() {
+    public void kill() {
       up = false;
       simulation.kill(peer.id());
       disk.crash(random);
       ringChanges();
     }
 
-    void restart() {
+    public void restart() {
       start(false);
     }
 
@@ -230,12 +230,12 @@ public final class Cluster {
       start(false);
     }
 
-    void leave() {
+    public void leave() {
       replication.handover().handOver(this::takeLeave);
     }
 
     /** Stops in order, to come back. */
-    void stopGracefully() {
+    public void stopGracefully() {
       replication.handover().prepareRestart(this::takeLeave);
     }
 
@@ -245,43 +245,43 @@ public final class Cluster {
       world.after(Duration.ofMillis(1), this::kill);
     }
 
-    Answer<WriteOutcome> write(Write write, Duration timeout) {
+    public Answer<WriteOutcome> write(Write write, Duration timeout) {
       Answer<WriteOutcome> answer = new Answer<>();
       world.after(Duration.ZERO, () -> replication.records().write(write, timeout, answer));
       return answer;
     }
 
-    Answer<Versioned> read(String key, Duration timeout) {
+    public Answer<Versioned> read(String key, Duration timeout) {
       Answer<Versioned> answer = new Answer<>();
       world.after(Duration.ZERO, () -> replication.records().read(key, timeout, answer));
       return answer;
     }
 
     /** Writes, and lets time pass until it is answered. */
-    Result<WriteOutcome> put(String key, String value) {
+    public Result<WriteOutcome> put(String key, String value) {
       return put(key, WriteCondition.NONE, value);
     }
 
-    Result<WriteOutcome> put(String key, WriteCondition condition, String value) {
+    public Result<WriteOutcome> put(String key, WriteCondition condition, String value) {
       return wait(write(new Write(key, condition, Optional.of(Bytes.utf8(value))), TIMEOUT));
     }
 
-    Result<WriteOutcome> delete(String key) {
+    public Result<WriteOutcome> delete(String key) {
       return wait(write(new Write(key, WriteCondition.NONE, Optional.empty()), TIMEOUT));
     }
 
-    Result<Versioned> get(String key) {
+    public Result<Versioned> get(String key) {
       return wait(read(key, TIMEOUT));
     }
 
-    Result<Versioned> getStale(String key) {
+    public Result<Versioned> getStale(String key) {
       Answer<Versioned> answer = new Answer<>();
       world.after(Duration.ZERO, () -> replication.records().readStale(key, TIMEOUT, answer));
       return wait(answer);
     }
 
     /** Sends a request to the present leader of an id, and returns its reply. */
-    Message askLeader(Id id, Message request) {
+    public Message askLeader(Id id, Message request) {
       Peer leader =
           leaders().stream()
               .filter(group -> group.replica.range().contains(id))
@@ -299,20 +299,20 @@ public final class Cluster {
               });
     }
 
-    Result<Recovery> recover(long arc, RecoveryConsent consent) {
+    public Result<Recovery> recover(long arc, RecoveryConsent consent) {
       Answer<Recovery> answer = new Answer<>();
       world.after(Duration.ZERO, () -> replication.recover(arc, consent, answer));
       return wait(answer);
     }
 
     /** Calls, and lets time pass until it is answered. */
-    <T> Result<T> call(Consumer<Answer<T>> operation) {
+    public <T> Result<T> call(Consumer<Answer<T>> operation) {
       Answer<T> answer = new Answer<>();
       world.after(Duration.ZERO, () -> operation.accept(answer));
       return wait(answer);
     }
 
-    void later(Duration delay, Runnable task) {
+    public void later(Duration delay, Runnable task) {
       world.after(delay, task);
     }
 
@@ -323,7 +323,7 @@ public final class Cluster {
   }
 
   /** One answer, at most. */
-  static final class Answer<T> implements Consumer<Result<T>> {
+  public static final class Answer<T> implements Consumer<Result<T>> {
     private Optional<Result<T>> result = Optional.empty();
 
     @Override
@@ -334,16 +334,16 @@ public final class Cluster {
       result = Optional.of(answer);
     }
 
-    boolean isReachable() {
+    public boolean isReachable() {
       return result.isPresent();
     }
 
-    Result<T> get() {
+    public Result<T> get() {
       return result.orElseThrow();
     }
   }
 
-  Node add() {
+  public Node add() {
     Node node = new Node(byNumber.size());
     byNumber.add(node);
     nodes.put(node.peer.id(), node);
@@ -351,17 +351,17 @@ public final class Cluster {
     return node;
   }
 
-  void grow(int count) {
+  public void grow(int count) {
     while (byNumber.size() < count) {
       add();
     }
   }
 
-  Node node(int number) {
+  public Node node(int number) {
     return byNumber.get(number);
   }
 
-  Node node(Peer peer) {
+  public Node node(Peer peer) {
     return byNumber.stream()
         .filter(node -> Configuration.same(node.peer, peer))
         .findFirst()
@@ -369,20 +369,20 @@ public final class Cluster {
   }
 
   /** A majority has lost what it had decided: it may decide otherwise. */
-  void forgetDecisions() {
+  public void forgetDecisions() {
     safety.forget();
   }
 
-  List<Node> all() {
+  public List<Node> all() {
     return List.copyOf(byNumber);
   }
 
-  List<Node> live() {
+  public List<Node> live() {
     return byNumber.stream().filter(node -> node.up).toList();
   }
 
   /** Cuts these nodes off from all others. */
-  void partition(Collection<Node> some) {
+  public void partition(Collection<Node> some) {
     cutOff = new LinkedHashSet<>();
     some.forEach(node -> cutOff.add(node.peer.id()));
     List<Id> others = nodes.keySet().stream().filter(id -> !cutOff.contains(id)).toList();
@@ -390,7 +390,7 @@ public final class Cluster {
     ringChanges();
   }
 
-  void heal() {
+  public void heal() {
     cutOff = new LinkedHashSet<>();
     simulation.network().heal();
     ringChanges();
@@ -428,16 +428,16 @@ public final class Cluster {
     return byNumber.stream().filter(node -> !node.up).toList();
   }
 
-  int size() {
+  public int size() {
     return byNumber.size();
   }
 
-  void restartAll() {
+  public void restartAll() {
     down().forEach(Node::restart);
   }
 
   /** Runs a task of the test's own at some time, whoever lives then. */
-  void schedule(Duration delay, Runnable task) {
+  public void schedule(Duration delay, Runnable task) {
     tasks.add(new Task(simulation.now() + delay.toNanos(), tasks.size() + done, task));
   }
 
@@ -450,11 +450,11 @@ public final class Cluster {
 
   private record Task(long at, int order, Runnable what) {}
 
-  boolean run(BooleanSupplier until, Duration limit) {
+  public boolean run(BooleanSupplier until, Duration limit) {
     return simulation.runUntil(until, limit);
   }
 
-  void run(Duration duration) {
+  public void run(Duration duration) {
     long end = simulation.now() + duration.toNanos();
     while (simulation.now() < end) {
       long next = tasks.isEmpty() ? end : Math.min(end, tasks.peek().at());
@@ -464,7 +464,7 @@ public final class Cluster {
   }
 
   /** Runs until the ring is settled; looks every 50 ms. */
-  boolean settles(Duration limit) {
+  public boolean settles(Duration limit) {
     long end = simulation.now() + limit.toNanos();
     while (!isSettled()) {
       if (simulation.now() > end) {
@@ -475,11 +475,11 @@ public final class Cluster {
     return true;
   }
 
-  List<RaftGroup> leaders() {
+  public List<RaftGroup> leaders() {
     return inspector.leaders();
   }
 
-  boolean coversCircleOnce() {
+  public boolean coversCircleOnce() {
     return inspector.coversCircleOnce();
   }
 
@@ -487,11 +487,11 @@ public final class Cluster {
     return inspector.isSettled();
   }
 
-  boolean replicasAgree() {
+  public boolean replicasAgree() {
     return inspector.replicasAgree();
   }
 
-  String describe() {
+  public String describe() {
     return inspector.describe();
   }
 }

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Inspects the replicas of a {@link Cluster}: their leaders, placement and records. */
-record ClusterInspector(Cluster cluster) {
+public record ClusterInspector(Cluster cluster) {
   /** The leaders of the newest terms, one for each arc. */
-  List<RaftGroup> leaders() {
+  public List<RaftGroup> leaders() {
     Map<Long, RaftGroup> newest = new TreeMap<>();
     for (Cluster.Node node : cluster.live()) {
       for (RaftGroup group : node.groups()) {
@@ -33,7 +33,7 @@ record ClusterInspector(Cluster cluster) {
     return new ArrayList<>(newest.values());
   }
 
-  boolean coversCircleOnce() {
+  public boolean coversCircleOnce() {
     List<RaftGroup> all = leaders();
     if (all.size() <= 1) {
       return all.stream().anyMatch(only -> only.replica.range().isCircle());
@@ -92,7 +92,7 @@ record ClusterInspector(Cluster cluster) {
    * Whether every replica of an arc holds the same records, and has those with a value in its key
    * index.
    */
-  boolean replicasAgree() {
+  public boolean replicasAgree() {
     for (RaftGroup leader : leaders()) {
       List<ArcStorage.StoredRecord> reference = records(leader, leader.replica.range());
       for (Peer voter : leader.replica.configuration().voters()) {
@@ -131,7 +131,7 @@ record ClusterInspector(Cluster cluster) {
     return group.replica.node.storage.scan(arc, Optional.empty(), Integer.MAX_VALUE);
   }
 
-  String describe() {
+  public String describe() {
     StringBuilder text = new StringBuilder("seed " + cluster.simulation.seed() + "\n");
     for (Cluster.Node node : cluster.live()) {
       text.append(node.number).append(' ').append(node.peer).append('\n');

@@ -24,17 +24,17 @@ import java.util.function.Consumer;
  * Numbers questions, each once: the first is told 1, and the same question the same number. It
  * decides by changes that are under way, as a handler may.
  */
-final class CountingHandler implements ItemCollections.Handler {
-  static final CollectionKind KIND = new CollectionKind(7);
+public final class CountingHandler implements ItemCollections.Handler {
+  public static final CollectionKind KIND = new CollectionKind(7);
 
   private static final String COUNT = "count";
   private final ItemCollections collections;
   private final Map<Id, Counter> counters = new HashMap<>();
 
   /** Item collections that were met on a walk. */
-  final Set<Id> found = new LinkedHashSet<>();
+  public final Set<Id> found = new LinkedHashSet<>();
 
-  CountingHandler(ItemCollections collections) {
+  public CountingHandler(ItemCollections collections) {
     this.collections = collections;
   }
 
@@ -83,7 +83,7 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   /** What is asked of an item collection. */
-  static Message request(long number) {
+  public static Message request(long number) {
     return new LedgerMessage.ReadLedger(LedgerName.of("count"), number);
   }
 
@@ -96,7 +96,7 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   /** What it was told. */
-  static long answered(Message answer) {
+  public static long answered(Message answer) {
     return ((DataReply.Added) answer).sequence();
   }
 

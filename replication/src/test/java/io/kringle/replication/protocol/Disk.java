@@ -47,12 +47,12 @@ public final class Disk {
   private long rows;
 
   /** How long a batch takes to become durable from now on. */
-  void flushesIn(Duration time) {
+  public void flushesIn(Duration time) {
     flushTime = time;
   }
 
   /** How much it takes from now on. */
-  void level(SpaceLevel left) {
+  public void level(SpaceLevel left) {
     level = left;
   }
 
@@ -61,12 +61,12 @@ public final class Disk {
   }
 
   /** Returns the size of the records and logs. */
-  long bytes() {
+  public long bytes() {
     return opened.orElseThrow().bytes();
   }
 
   /** Measures the records and logs against a limit from now on, as the memory engine does. */
-  void limit(long bytes) {
+  public void limit(long bytes) {
     limitBytes = bytes;
   }
 
@@ -100,7 +100,7 @@ public final class Disk {
   }
 
   /** One bit of a record is not what it was. */
-  void rot(String key) {
+  public void rot(String key) {
     ArcStorage.RecordKey position = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
       tables.records.computeIfPresent(position, (each, record) -> withABitFlipped(record));
@@ -114,7 +114,7 @@ public final class Disk {
   }
 
   /** A record is lost, with nothing to show for it. */
-  void forget(String key) {
+  public void forget(String key) {
     ArcStorage.RecordKey position = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
       tables.records.remove(position);
@@ -122,7 +122,7 @@ public final class Disk {
   }
 
   /** How many records there are, ledgers and items included. */
-  int records() {
+  public int records() {
     return opened.orElseThrow().records.size();
   }
 
@@ -132,17 +132,17 @@ public final class Disk {
   }
 
   /** Returns the total number of records and index keys read. */
-  long rowsRead() {
+  public long rowsRead() {
     return reads + rows;
   }
 
   /** Returns the number of writes to the key index since the disk was opened. */
-  long keyWrites() {
+  public long keyWrites() {
     return opened.orElseThrow().keyWrites;
   }
 
   /** The key index, without its marker. */
-  List<String> keys() {
+  public List<String> keys() {
     return opened.orElseThrow().keys.stream().filter(key -> !StorageKeys.isReserved(key)).toList();
   }
 

@@ -29,12 +29,12 @@ public final class DiskCache {
   boolean isThrashing;
 
   int loads;
-  int blockingReads;
+  public int blockingReads;
   private boolean isDryRun;
 
   record LogRow(long arc, long index) {}
 
-  void evict(Collection<?> rows) {
+  public void evict(Collection<?> rows) {
     evicted.addAll(rows);
   }
 
@@ -42,13 +42,13 @@ public final class DiskCache {
     evicted.add(new RecordKey(Id.ofKey(key), key));
   }
 
-  void read(Object row) {
+  public void read(Object row) {
     if (!isDryRun && evicted.remove(row)) {
       blockingReads++;
     }
   }
 
-  boolean prefetch(World world, StorageReader disk, Reads reads, Runnable loaded) {
+  public boolean prefetch(World world, StorageReader disk, Reads reads, Runnable loaded) {
     List<Object> missed = misses(disk, reads);
     if (!missed.isEmpty()) {
       loads++;

@@ -33,10 +33,10 @@ import java.util.function.Function;
 public final class FakeRouting implements Routing {
 
   /** A request on its way. */
-  record Request(long number, Id key, Bytes body) implements Message {}
+  public record Request(long number, Id key, Bytes body) implements Message {}
 
   /** Its answer; an empty body: refused; of one byte: no such message is known there. */
-  record Reply(long number, Bytes body) implements Message {}
+  public record Reply(long number, Bytes body) implements Message {}
 
   private final World world;
   private final Codec codec;

@@ -14,7 +14,7 @@ import java.util.Optional;
  * What clients saw of one key, checked as it comes in: a version has one value, a value that was
  * written once has one version, and whoever begins after another has ended sees at least as much.
  */
-final class History {
+public final class History {
   private final String key;
   private final Map<Long, Optional<Bytes>> byVersion = new HashMap<>();
   private final Map<Bytes, Long> byValue = new HashMap<>();
@@ -27,11 +27,11 @@ final class History {
 
   private record Seen(long at, long version) {}
 
-  History(String key) {
+  public History(String key) {
     this.key = key;
   }
 
-  void attempt(Optional<Bytes> value) {
+  public void attempt(Optional<Bytes> value) {
     value.ifPresent(bytes -> attempted.put(bytes, true));
   }
 
@@ -46,11 +46,11 @@ final class History {
     return watermark;
   }
 
-  long acknowledged() {
+  public long acknowledged() {
     return acknowledged;
   }
 
-  void wrote(long began, long ended, Optional<Bytes> value, Result<WriteOutcome> result) {
+  public void wrote(long began, long ended, Optional<Bytes> value, Result<WriteOutcome> result) {
     if (result instanceof Result.Ok<WriteOutcome> ok) {
       if (ok.value() instanceof WriteOutcome.Written written) {
         require(
@@ -66,7 +66,7 @@ final class History {
     }
   }
 
-  void read(long began, long ended, Result<Versioned> result) {
+  public void read(long began, long ended, Result<Versioned> result) {
     if (result instanceof Result.Ok<Versioned> ok) {
       Versioned found = ok.value();
       require(found.version() >= watermark(began), "read " + found + " after " + watermark(began));

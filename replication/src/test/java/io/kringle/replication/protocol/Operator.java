@@ -28,19 +28,19 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Takes and restores backups through one node of a cluster, as the command line does. */
-record Operator(Cluster cluster) {
-  static final RestorePlan PLAN = RestorePlan.skipping(16, 1, 0, 0);
+public record Operator(Cluster cluster) {
+  public static final RestorePlan PLAN = RestorePlan.skipping(16, 1, 0, 0);
 
-  static Operator ofRing(int nodes) {
+  public static Operator ofRing(int nodes) {
     return ofRing(nodes, ReplicationConfig.DEFAULT);
   }
 
-  static Operator ofRing(int nodes, ReplicationConfig config) {
+  public static Operator ofRing(int nodes, ReplicationConfig config) {
     return grown(new Cluster(nodes, config), nodes);
   }
 
   /** Returns a ring of one node whose operation ids differ from those of {@link #ofRing}. */
-  static Operator ofUnrelatedNode() {
+  public static Operator ofUnrelatedNode() {
     return grown(new Cluster(100), 1);
   }
 
@@ -51,27 +51,27 @@ record Operator(Cluster cluster) {
     return operator;
   }
 
-  void settle() {
+  public void settle() {
     assertThat(cluster.settles(Duration.ofMinutes(2))).as(cluster::describe).isTrue();
   }
 
-  Cluster.Node node() {
+  public Cluster.Node node() {
     return cluster.live().get(0);
   }
 
-  Backups backups() {
+  public Backups backups() {
     return node().replication.backups();
   }
 
-  Result<Page> read(Optional<String> cursor, Arc... skipped) {
+  public Result<Page> read(Optional<String> cursor, Arc... skipped) {
     return node().call(done -> backups().read(cursor, false, List.of(skipped), done));
   }
 
-  List<Page> backup(Arc... skipped) {
+  public List<Page> backup(Arc... skipped) {
     return follow(cursor -> read(cursor, skipped));
   }
 
-  static List<Page> follow(Function<Optional<String>, Result<Page>> reader) {
+  public static List<Page> follow(Function<Optional<String>, Result<Page>> reader) {
     List<Page> pages = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
@@ -83,7 +83,7 @@ record Operator(Cluster cluster) {
     return pages;
   }
 
-  static List<Row> rows(List<Page> pages) {
+  public static List<Row> rows(List<Page> pages) {
     Codec codec = Cluster.codec();
     return pages.stream()
         .filter(page -> !page.missing())
@@ -95,39 +95,39 @@ record Operator(Cluster cluster) {
         .toList();
   }
 
-  static List<String> keys(List<Page> pages) {
+  public static List<String> keys(List<Page> pages) {
     return rows(pages).stream().map(Row::key).toList();
   }
 
-  static Arc range(Page page) {
+  public static Arc range(Page page) {
     return new Arc(Id.ofHex(page.from()), Id.ofHex(page.to()));
   }
 
-  Result<Boolean> begin(RestorePlan plan) {
+  public Result<Boolean> begin(RestorePlan plan) {
     return node().call(done -> backups().begin(plan, done));
   }
 
-  Result<Boolean> finish(RestorePlan plan) {
+  public Result<Boolean> finish(RestorePlan plan) {
     return node().call(done -> backups().finish(plan, done));
   }
 
-  Result<Integer> write(Optional<String> prefix, byte[] content) {
+  public Result<Integer> write(Optional<String> prefix, byte[] content) {
     return node().call(done -> backups().write(PLAN, prefix, Bytes.of(content), done));
   }
 
-  Result<Integer> write(List<Row> rows) {
+  public Result<Integer> write(List<Row> rows) {
     return write(Optional.empty(), Cluster.codec().encode(new Content(0, 0, 0, 0, rows)));
   }
 
   /** Writes all pages, and returns the number of records. */
-  int writeAll(Optional<String> prefix, List<Page> pages) {
+  public int writeAll(Optional<String> prefix, List<Page> pages) {
     return pages.stream()
         .filter(page -> !page.missing())
         .mapToInt(page -> Outcomes.valueOf(write(prefix, page.content())))
         .sum();
   }
 
-  int restore(List<Page> pages) {
+  public int restore(List<Page> pages) {
     assertThat(begin(PLAN)).isEqualTo(Result.ok(true));
     int records = writeAll(Optional.empty(), pages);
     Outcomes.valueOf(finish(PLAN));
@@ -135,33 +135,33 @@ record Operator(Cluster cluster) {
   }
 
   /** Stores records whose values are their keys, and returns the keys. */
-  List<String> fill(int count) {
+  public List<String> fill(int count) {
     List<String> keys = IntStream.range(0, count).mapToObj(i -> "key " + i).toList();
     keys.forEach(key -> Outcomes.valueOf(node().put(key, key)));
     return keys;
   }
 
-  Result<WriteOutcome> apply(Write write) {
+  public Result<WriteOutcome> apply(Write write) {
     return node().call(done -> node().replication.records().write(write, Cluster.TIMEOUT, done));
   }
 
-  void putExpiring(String key, Duration timeToLive) {
+  public void putExpiring(String key, Duration timeToLive) {
     Optional<Bytes> value = Optional.of(Bytes.utf8(key));
     Outcomes.valueOf(apply(new Write(key, WriteCondition.NONE, value, Optional.of(timeToLive))));
   }
 
-  Versioned get(String key) {
+  public Versioned get(String key) {
     return Outcomes.valueOf(node().get(key));
   }
 
-  long append(LedgerName ledger, String payload) {
+  public long append(LedgerName ledger, String payload) {
     Ledgers ledgers = node().replication.ledgers();
     Result<Ledgers.Appended> appended =
         node().call(done -> ledgers.append(ledger, Bytes.utf8(payload), Cluster.TIMEOUT, done));
     return Outcomes.valueOf(appended).sequence();
   }
 
-  Ledgers.Page read(LedgerName ledger) {
+  public Ledgers.Page read(LedgerName ledger) {
     Ledgers ledgers = node().replication.ledgers();
     return Outcomes.valueOf(
         node().<Ledgers.Page>call(done -> ledgers.read(ledger, 0, Cluster.TIMEOUT, done)));

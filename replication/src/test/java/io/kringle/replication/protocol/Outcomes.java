@@ -6,20 +6,20 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 
 /** Unwraps results, and fails the test if a result is of the other kind. */
-final class Outcomes {
+public final class Outcomes {
   private Outcomes() {}
 
-  static <T> T valueOf(Result<T> result) {
+  public static <T> T valueOf(Result<T> result) {
     assertThat(result).isInstanceOf(Result.Ok.class);
     return ((Result.Ok<T>) result).value();
   }
 
-  static Failure failureOf(Result<?> result) {
+  public static Failure failureOf(Result<?> result) {
     assertThat(result).isInstanceOf(Result.Failed.class);
     return ((Result.Failed<?>) result).failure();
   }
 
-  static Failure.Kind kindOf(Result<?> result) {
+  public static Failure.Kind kindOf(Result<?> result) {
     return failureOf(result).kind();
   }
 }

@@ -27,7 +27,7 @@ public final class ServiceMessages {
   /** A long poll. */
   public record Await(long minimum) implements LeaderRequest<Sum> {}
 
-  static void register(Schema schema) {
+  public static void register(Schema schema) {
     schema.add(1_010, Sum.class).add(1_011, Add.class).add(1_012, Echo.class);
     schema.add(1_013, Get.class).add(1_014, Await.class).add(1_015, Fetch.class);
   }

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,8 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.FakeRouting;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.service.collections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,8 @@ import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.CountingHandler;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Sum;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +23,8 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.watches.WatchObserver;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.service.collections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -14,6 +14,8 @@ import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.CountingHandler;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,10 +12,10 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
-import io.kringle.replication.backup.BackupLeader;
-import io.kringle.replication.backup.BackupMessage;
-import io.kringle.replication.backup.CutMessage;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService.Page;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.backup;
 
 import static io.kringle.replication.protocol.Outcomes.failureOf;
 import static io.kringle.replication.protocol.Outcomes.kindOf;
@@ -9,6 +9,9 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService.Page;

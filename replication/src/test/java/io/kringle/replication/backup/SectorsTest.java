@@ -1,7 +1,11 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.FakeRouting;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

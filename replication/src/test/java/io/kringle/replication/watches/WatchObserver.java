@@ -1,10 +1,11 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -13,20 +14,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Opens a watch, and keeps what it is told: that versions ascend is checked at each event. */
-final class WatchObserver implements WatchListener {
+public final class WatchObserver implements WatchListener {
   final List<WatchEvent> events = new ArrayList<>();
-  final Map<String, WatchEvent.Changed> last = new TreeMap<>();
-  final WatchTarget what;
-  final Watch watch;
+  public final Map<String, WatchEvent.Changed> last = new TreeMap<>();
+  public final WatchTarget what;
+  public final Watch watch;
   int resets;
-  boolean isCurrent;
+  public boolean isCurrent;
 
   /** Takes nothing more while it is slow. */
   private boolean slow;
 
   private Runnable owed = () -> {};
 
-  WatchObserver(Cluster.Node node, WatchTarget what) {
+  public WatchObserver(Cluster.Node node, WatchTarget what) {
     this.what = what;
     Result<Watch> opened = node.replication.records().watch(what, this);
     this.watch =
@@ -92,13 +93,13 @@ final class WatchObserver implements WatchListener {
     }
   }
 
-  long version(String key) {
+  public long version(String key) {
     WatchEvent.Changed changed = last.get(key);
     return changed == null ? 0 : changed.version();
   }
 
   /** What is under a key as far as it was told. */
-  String value(String key) {
+  public String value(String key) {
     WatchEvent.Changed changed = last.get(key);
     return changed == null || !changed.isPresent()
         ? "none"

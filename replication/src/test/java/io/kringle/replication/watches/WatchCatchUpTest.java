@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.watches.WatchMessage.Change;
 import io.kringle.replication.watches.WatchMessage.WatchReply;
 import io.kringle.replication.watches.WatchMessage.WatchRequest;

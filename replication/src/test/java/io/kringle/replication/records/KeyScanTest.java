@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,8 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.watches.WatchObserver;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;

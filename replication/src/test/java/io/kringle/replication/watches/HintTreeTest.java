@@ -1,13 +1,12 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
-import io.kringle.replication.watches.Cell;
-import io.kringle.replication.watches.ChangeHistory;
-import io.kringle.replication.watches.HintMessage;
-import io.kringle.replication.watches.WatchMessage;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.FakeRouting;
+import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.ledgers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +18,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -380,7 +381,11 @@ final class LedgerTest {
             leads.add(ledgers.leads(LEDGER));
           }
         });
-    RaftGroup group = leader.replication.groups.at(LEDGER).orElseThrow();
+    RaftGroup group =
+        leader.groups().stream()
+            .filter(each -> each.replica.range().contains(LEDGER))
+            .findFirst()
+            .orElseThrow();
 
     leader.later(
         Duration.ZERO,

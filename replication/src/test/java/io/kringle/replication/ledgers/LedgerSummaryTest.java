@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.ledgers;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,9 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.backup;
 
 import static io.kringle.replication.protocol.Operator.PLAN;
 import static io.kringle.replication.protocol.Outcomes.failureOf;
@@ -16,6 +16,8 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import io.kringle.spi.BackupService.Page;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Versioned;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Optional;

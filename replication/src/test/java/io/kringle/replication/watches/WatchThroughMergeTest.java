@@ -1,9 +1,10 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
+import io.kringle.replication.protocol.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

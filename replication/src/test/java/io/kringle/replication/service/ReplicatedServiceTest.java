@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,20 +9,15 @@ import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.FakeRouting;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Echo;
 import io.kringle.replication.protocol.ServiceMessages.Fetch;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
-import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
-import io.kringle.replication.service.LeaderRequest;
-import io.kringle.replication.service.OpenRequest;
-import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.ServiceClient;
-import io.kringle.replication.service.ServiceContext;
-import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;

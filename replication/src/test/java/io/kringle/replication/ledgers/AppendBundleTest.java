@@ -1,12 +1,13 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.ledgers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Appended;
-import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.FakeRouting;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.ArcHealthCheck;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import io.kringle.spi.MediaType;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,8 @@ import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.History;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,9 +13,7 @@ import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.arcs.RaftGroup;
-import io.kringle.replication.watches.WatchClient;
-import io.kringle.replication.watches.WatchHub;
-import io.kringle.replication.watches.WatchMessage;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;

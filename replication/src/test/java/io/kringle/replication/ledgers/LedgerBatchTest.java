@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.ledgers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
 import io.kringle.replication.Ledgers.Page;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;

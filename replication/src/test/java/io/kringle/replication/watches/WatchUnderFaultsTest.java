@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;

@@ -1,10 +1,12 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.backup;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService.Page;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.protocol.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kringle.replication.protocol;
+package io.kringle.replication.service;
 
 import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,18 +15,13 @@ import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.Operator;
+import io.kringle.replication.protocol.Outcomes;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Await;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
-import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.LeaderRequest;
-import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.ServiceBuilder;
-import io.kringle.replication.service.ServiceClient;
-import io.kringle.replication.service.ServiceContext;
-import io.kringle.replication.service.ServiceState;
-import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
