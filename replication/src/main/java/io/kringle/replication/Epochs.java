@@ -3,7 +3,8 @@ package io.kringle.replication;
 import io.kringle.common.Ranges;
 
 /**
- * How far the record versions and fencing tokens of an arc are known to have advanced.
+ * The highest record version that an arc is known to have reached, and the number of its
+ * recoveries, from which fencing tokens derive.
  *
  * @param version a record version
  * @param recoveries a number of recoveries, which determines the epoch of fencing tokens

@@ -1,8 +1,8 @@
 package io.kringle.replication;
 
 /**
- * Delays one activity of a handler until its items are in memory, because reading an item from disk
- * blocks the node.
+ * Delays a service's work until the items that it reads are in memory, because reading an item from
+ * disk blocks the node.
  */
 @FunctionalInterface
 public interface ItemLoader {

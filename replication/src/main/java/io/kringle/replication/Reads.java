@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A dry run of the reads of a step, for {@link ArcStorage#prefetch}. It runs on the node's thread,
- * any number of times, and must change nothing. Data that is not in memory appears to be absent.
+ * Code that makes the storage reads of an operation in advance, so that {@link ArcStorage#prefetch}
+ * can load the data without blocking the node. It runs on the node's thread, any number of times,
+ * and must change nothing. Data that is not in memory appears to be absent.
  */
 @FunctionalInterface
 public interface Reads {

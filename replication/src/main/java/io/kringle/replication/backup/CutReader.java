@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Reads one page of a backup from the snapshots of a cut, and replaces each intent by what the
- * snapshot of its primary has decided. If any snapshot is lost, it begins a new cut.
+ * Reads one page of a backup from snapshots of all arcs, and completes or drops the writes of
+ * unfinished transactions in it. If any snapshot is lost, it begins a new cut.
  */
 final class CutReader {
   private static final AskOptions ASK =

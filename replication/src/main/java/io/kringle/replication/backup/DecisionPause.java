@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Keeps a leader from committing and applying intents, and from changing attachments, while backups
- * take their snapshots. A pause ends with the snapshot, with the term, with a split or merge, or
- * after {@link #MAX_DURATION}.
+ * Keeps a leader from committing transactions and changes of entities while backups take their
+ * snapshots. A pause ends with the snapshot, with the term, with a split or merge, or after {@link
+ * #MAX_DURATION}.
  */
 public final class DecisionPause {
   private static final Duration MAX_DURATION = Duration.ofSeconds(4);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the tokens to which requests are charged. */
+/** Finds the access token on whose behalf a request runs, so that limits apply to each token. */
 public final class Callers {
   /** Returns the token of a sender that is a client, which replaces whatever it claims. */
   public Function<Id, Optional<String>> ofClient = sender -> Optional.empty();

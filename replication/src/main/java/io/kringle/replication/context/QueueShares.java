@@ -4,9 +4,9 @@ import io.kringle.common.FairShare;
 import java.util.function.Supplier;
 
 /**
- * Divides a queue among tokens by the rule of {@link FairShare#ofStored}, at no cost while the
- * queue is less than half full. What enters it then counts for no token, so a burst takes at most
- * seven eighths, and a lasting flood three quarters.
+ * Keeps one access token from filling a queue, by the rule of {@link FairShare#ofStored}, at no
+ * cost while the queue is less than half full. What enters it then counts for no token, so a burst
+ * takes at most seven eighths, and a lasting flood three quarters.
  */
 public final class QueueShares {
   private final int maxItems;

@@ -7,8 +7,9 @@ import io.kringle.ring.Peer;
 import java.util.List;
 
 /**
- * The setting {@code replicas} of this node and of its leaves. Each arc gets as many replicas as
- * its leader wants, so a node must not wait for what only its own setting calls for. Used in steps.
+ * Remembers how many replicas this node and its neighbours are configured to keep. Each arc gets as
+ * many replicas as its leader wants, so a node must not wait for what only its own setting calls
+ * for. Used in steps.
  */
 public final class ReplicaCounts {
   /** Twice the size of the largest leaf set. */

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Holds requests at a leader until their key is released. A request that is still held at its
- * deadline is answered with {@link ClientMessage.Locked}, and its sender retries.
+ * Holds the requests for keys that a transaction blocks, until it releases them. A request that is
+ * still held at its deadline is answered with {@link ClientMessage.Locked}, and its sender retries.
  *
  * <p>Invariants: no queue is empty; the requests count for at most {@value #MAX_BYTES} bytes, and
  * further ones are answered at once.

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request that may take a part of a shared limit. A leader knows the token of a client from its
- * connection. For a caller over HTTP, the sending node finds the token by the request's target.
+ * A request whose use of memory or space counts against its access token's share. A leader knows
+ * the token of a client from its connection. For a caller over HTTP, the sending node finds the
+ * token by the request's target.
  */
 public interface ChargedRequest {
   /** Names what the request changes as the path of its routes does, such as {@code queues/mail}. */

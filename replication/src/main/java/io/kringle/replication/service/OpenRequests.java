@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Tracks the {@linkplain OpenRequest open requests} of one state. */
+/**
+ * Tracks the requests that a service has received for one collection and {@linkplain OpenRequest
+ * not yet answered}.
+ */
 final class OpenRequests {
   /** The assumed heap of a request with its timer. Its leader bounds the bytes of all requests. */
   private static final int REQUEST_BYTES = 256;

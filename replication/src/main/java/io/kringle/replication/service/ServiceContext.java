@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The environment of one {@link ServiceState}. An exception in one of its timers or callbacks
- * suspends the collection, and none of them runs after the state has ended.
+ * Gives the state of one collection of a service its items, clock and timers. An exception in one
+ * of its timers or callbacks suspends the collection, and none of them runs after the state has
+ * ended.
  */
 public final class ServiceContext implements Scheduler {
   private final ServiceHost host;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells a state whose request it is serving, and charges its memory to tokens. Tokens are given by
- * their {@linkplain Grant#label labels}.
+ * Tells a service which access token sent the current request, and counts the service's memory
+ * against that token's share. Tokens are given by their {@linkplain Grant#label labels}.
  *
  * <p>The memory of a collection that belongs to one name is charged without the state's help, to
  * the token that last added data. A {@linkplain ServiceBuilder#only shard} serves many tokens, so

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finishes or aborts the transactions whose intents have outlasted {@link
+ * Finishes or aborts the transactions whose staged writes (intents) have outlasted {@link
  * Transactions#INTENT_TIMEOUT} in an arc that this node leads. The primary's log orders an abort
  * and the coordinator's commit, so it is safe to recover any transaction at any time.
  */

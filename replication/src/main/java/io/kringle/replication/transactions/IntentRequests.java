@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Sends the requests that decide transactions and remove their intents. All may be repeated. */
+/**
+ * Sends the requests that commit or abort a transaction, and then apply or drop its staged writes.
+ * All may be repeated.
+ */
 final class IntentRequests {
   /** After this time, the leaders of the keys take over. */
   private static final Duration TIMEOUT = Transactions.INTENT_TIMEOUT;

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys of the local replicas that probably have an intent. Followers keep them too, so that a
- * new leader need not search for the intents of a coordinator that died with the old one.
+ * Remembers which local keys probably hold the write of an unfinished transaction (an intent).
+ * Followers keep them too, so that a new leader need not search for the intents of a coordinator
+ * that died with the old one.
  *
  * <p>It holds the latest {@value #CAPACITY} keys, at most 16 MiB of them, and no values. Requests
  * and sweeps find the others again.

@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Gives transactions that have lost a conflict a turn at their keys. During a turn, the prepares of
- * other transactions fail and plain writes wait, so that small writers cannot starve a large one.
+ * Reserves keys for a short time (a turn) for a transaction that has lost a conflict, so that its
+ * retry can succeed. During a turn, the prepares of other transactions fail and plain writes wait,
+ * so that small writers cannot starve a large one.
  *
  * <p>An older transaction takes the turn from a younger one, and a younger one waits, so there is
  * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends or is renewed,

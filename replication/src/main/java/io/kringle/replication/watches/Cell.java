@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A node of the hint tree: one of the 4<sup>depth</sup> equal parts of the circle. The owner of its
- * {@link #centre} acts for it, so the tree needs no election and no repair.
+ * One of the 4<sup>depth</sup> equal parts of the ring, for which one node gathers and relays the
+ * notices of changed keys. The owner of its {@link #centre} acts for it, so the tree needs no
+ * election and no repair.
  */
 public record Cell(int depth, int number) implements Message {
   /** Deep enough for millions of nodes. */

@@ -9,7 +9,10 @@ import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of the tree that tells watchers when to poll; see ADR 48. */
+/**
+ * A message by which nodes tell watchers which keys have changed, so that idle watches need not
+ * poll; see ADR 48.
+ */
 public sealed interface HintMessage extends ClientMessage {
   /** The maximum number of prefixes in a request: one for each watch of a client. */
   int MAX_PREFIXES = 1_024;

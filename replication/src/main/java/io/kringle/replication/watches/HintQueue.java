@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Pushes hints along one edge of the tree: at once while they are rare, and otherwise in four
- * batches a second. A push is an optimization, since the next report repeats every hint. So a
+ * Sends notices of changed keys to one other node: at once while they are rare, and otherwise in
+ * four batches a second. A push is an optimization, since the next report repeats every hint. So a
  * failed push is not retried, and the hints beyond one batch are dropped.
  */
 public final class HintQueue {

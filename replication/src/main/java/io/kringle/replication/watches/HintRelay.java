@@ -22,9 +22,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Shares one subscription to the hint tree among the subscribers of a cell. It is a read-through
- * cache of the latest report, and has no period of its own: each subscriber asks when its report is
- * {@link #PERIOD} old, so all ask at about the same time, and the first causes the next round.
+ * Fetches the list of recently changed keys once, and passes it on to all nodes in one part of the
+ * ring that watch keys. It is a read-through cache of the latest report, and has no period of its
+ * own: each subscriber asks when its report is {@link #PERIOD} old, so all ask at about the same
+ * time, and the first causes the next round.
  *
  * <p>Invariant: a subscriber gets only reports that were collected for all of its prefixes.
  */

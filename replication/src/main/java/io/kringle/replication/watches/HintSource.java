@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Feeds the hint tree at a leader: reports the arc's recent changes, and pushes later ones to the
- * cell that has asked last.
+ * Reports which keys of an arc have changed, at its leader: the recent ones on request, and later
+ * ones to the node that has asked last.
  */
 public final class HintSource {
   private static final Duration LIFETIME = Duration.ofSeconds(10);

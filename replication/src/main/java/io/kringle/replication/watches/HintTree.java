@@ -32,9 +32,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * This node's part of the tree that tells watchers when to poll (ADR 48). Hints travel from the
- * leaders up through the {@linkplain Cell cells} to the root, and down through the cells' relays to
- * the watchers. All its state is a cache, so any node can take over a cell at any time.
+ * This node's part of a tree of nodes that tells watchers which keys have changed, so that idle
+ * watches need not poll (ADR 48). Hints travel from the leaders up through the {@linkplain Cell
+ * cells} to the root, and down through the cells' relays to the watchers. All its state is a cache,
+ * so any node can take over a cell at any time.
  */
 public final class HintTree {
   /** Long enough for the round in progress and for the next. */

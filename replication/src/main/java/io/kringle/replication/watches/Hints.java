@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Creates and merges the hints of one arc. Merging loses precision, but never a change. */
+/**
+ * Creates the notices that keys of an arc have changed, and merges many into few. Merging loses
+ * precision, but never a change.
+ */
 public final class Hints {
   private static final Comparator<Hint> BY_TEXT = (a, b) -> a.text().compareTo(b.text());
 

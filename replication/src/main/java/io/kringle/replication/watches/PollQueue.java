@@ -6,9 +6,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits the polls of a watch that no hint calls for: of ranges that the tree has not reported on,
- * that have fallen behind its reports, or whose last poll has failed. An overloaded ring causes all
- * three on every arc, and would never recover if each node then polled each arc at once.
+ * Limits how many ranges a watch polls at a time without having heard of a change there. That
+ * happens if the {@link HintTree} has not reported on a range, if the range has fallen behind its
+ * reports, or if its last poll has failed. An overloaded ring causes all three on every arc, and
+ * would never recover if each node then polled each arc at once.
  *
  * <p>Invariant: a range waits only while {@value #MAX_POLLS} polls from this queue are in flight.
  */

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Tells new watches, at the root of the {@link HintTree}, which arcs may have records with their
- * prefixes. One round through the cells serves all that are waiting.
+ * Tells new watches which arcs may have records with their prefixes. It runs at the root of the
+ * {@link HintTree}. One round through the cells serves all that are waiting.
  *
  * <p>Invariant: a request is answered from a round that began after its arrival.
  */

@@ -6,9 +6,9 @@ import io.kringle.ring.Arc;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A report with the times of its request and its arrival, by {@code World.clock}. It converts the
- * report's durations to local times, which hold for any delay of the messages, and for clock rates
- * that differ by up to an eighth.
+ * A list of recently changed keys, with the times at which it was requested and arrived, by {@code
+ * World.clock}. It converts the report's durations to local times, which hold for any delay of the
+ * messages, and for clock rates that differ by up to an eighth.
  */
 public record TimedReport(Report report, long askedAt, long receivedAt) {
   /** Returns the most that another node's clock may count during a duration of this one's. */

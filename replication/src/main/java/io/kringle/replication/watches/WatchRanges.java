@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The ranges of one watch. In a large ring, a {@linkplain WatchRange#isBlank blank} range spans
- * many arcs: one that needs a poll is cut out of it, and returns if the poll brings nothing.
+ * Divides the ids of one watch into the ranges that it polls separately. In a large ring, a
+ * {@linkplain WatchRange#isBlank blank} range spans many arcs: one that needs a poll is cut out of
+ * it, and returns if the poll brings nothing.
  *
  * <p>Invariants: the ranges cover the watched ids exactly once, and none continues past id 0; only
  * blank ranges lose their index.

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The stored form of an {@link Edit.Attach}. Its numbers may have any value, and saturate.
+ * Data that a feature stores beside the value of a record, such as the timers of an entity; the
+ * stored form of an {@link Edit.Attach}. Its numbers may have any value, and saturate.
  *
  * @param time the arc's time when it was written
  * @param alarm counts from that time

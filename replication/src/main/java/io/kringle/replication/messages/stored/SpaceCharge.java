@@ -3,7 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 
-/** Consecutive slices of the last part of a node's space that one token has filled. */
+/** Records how much of a nearly full disk one access token has filled. */
 public record SpaceCharge(String token, int slices) {
   /** The number of slices in that part. */
   public static final int SLICES = 256;

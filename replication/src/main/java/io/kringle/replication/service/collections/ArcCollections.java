@@ -33,7 +33,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves reads, requests and changes of replicated collections at the Raft leader. */
+/**
+ * Reads and changes the collections of an arc at its leader, and passes requests to their handlers.
+ */
 public final class ArcCollections {
   private static final int MAX_CACHED_CLOCKS = 4_096;
 
