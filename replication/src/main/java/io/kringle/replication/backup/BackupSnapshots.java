@@ -17,6 +17,7 @@ import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.requests.ArcWalk;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -112,11 +113,6 @@ public final class BackupSnapshots {
         List.of());
   }
 
-  /** Returns the ids from {@code at} to the end of its arc, but not beyond {@code end}. */
-  static Arc remainder(Arc arc, Id at, Id end) {
-    return new Arc(at, !arc.isCircle() && new Arc(at, end).contains(arc.to()) ? arc.to() : end);
-  }
-
   /** Returns the reads of a page. A snapshot shares most of its blocks with the current records. */
   Reads reads(ReadPage request) {
     Optional<ArcStorage.RecordKey> after =
@@ -137,7 +133,10 @@ public final class BackupSnapshots {
   }
 
   private static Arc range(Arc arc, ReadPage request) {
-    return request.end().map(end -> remainder(arc, request.at(), end)).orElse(arc);
+    return request
+        .end()
+        .map(end -> ArcWalk.firstPiece(new Arc(request.at(), end), arc))
+        .orElse(arc);
   }
 
   /** Takes a snapshot of a replica whose leadership is confirmed, and returns the first page. */

@@ -7,6 +7,8 @@ import io.kringle.replication.backup.CutMessage.Cursor;
 import io.kringle.replication.backup.CutMessage.Held;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.requests.ArcWalk;
+import io.kringle.replication.requests.ArcWalk.Piece;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -20,9 +22,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Takes a consistent cut: pauses the decisions of all arcs, and then lets each take a snapshot and
- * resume. At one moment all arcs are paused, and no snapshot has a commit or an applied intent from
- * after that moment. The arcs are located beforehand, so a pause lasts about two round trips.
+ * Takes storage snapshots of all arcs that agree on which transactions are committed (a consistent
+ * cut): it pauses the commits of all arcs, and then lets each take a snapshot and resume. At one
+ * moment all arcs are paused, and no snapshot has a commit or an applied intent from after that
+ * moment. The arcs are located beforehand, so a pause lasts about two round trips.
  */
 final class CutTaker {
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(10);
@@ -36,8 +39,8 @@ final class CutTaker {
   private final Consumer<Result<Cursor>> done;
   private int attempts;
 
-  /** A range within {@code whole}, which is one arc or a skipped range. */
-  private record Piece(Arc range, Arc whole, boolean isSkipped) {}
+  /** An arc, or a range that the backup skips. */
+  private record Whole(Arc range, boolean isSkipped) {}
 
   CutTaker(
       OperationClient client,
@@ -53,45 +56,36 @@ final class CutTaker {
 
   void begin() {
     attempts++;
-    Callbacks.<Arc, Result<List<Piece>>>gather(
-        node.ring.leafSet().sectors(RingBackups.CONCURRENCY),
-        (sector, located) -> locate(sector.from(), sector.to(), new ArrayList<>(), located),
-        results ->
-            Result.all(results)
-                .proceed(done, all -> pause(joined(all.stream().flatMap(List::stream).toList()))));
+    ArcWalk.<Whole>overRing(
+        client, this::locate, result -> result.proceed(done, all -> pause(joined(all))));
   }
 
-  private void locate(Id at, Id end, List<Piece> found, Consumer<Result<List<Piece>>> located) {
+  private void locate(Arc rest, Consumer<Result<Piece<Whole>>> located) {
+    Id at = rest.from();
     Optional<Arc> missing = skipped.stream().filter(range -> range.contains(at)).findFirst();
-    Consumer<Arc> next =
-        arc -> {
-          Arc range = BackupSnapshots.remainder(arc, at, end);
-          found.add(new Piece(range, arc, missing.isPresent()));
-          if (range.to().equals(end)) {
-            located.accept(Result.ok(found));
-          } else {
-            locate(range.to(), end, found, located);
-          }
-        };
     if (missing.isPresent()) {
-      client.<Arc>later(result -> result.proceed(located, next), Result.ok(missing.get()));
+      client.later(located, Result.ok(piece(missing.get(), true)));
     } else {
       client.call(
           at,
           new ClientMessage.Locate(at, Optional.empty()),
           LOCATE_TIMEOUT,
           ClientMessage.Located.class,
-          reply -> reply.status().arc(),
-          result -> result.proceed(located, next));
+          reply -> piece(reply.status().arc(), false),
+          located);
     }
   }
 
+  private static Piece<Whole> piece(Arc range, boolean isSkipped) {
+    return new Piece<>(range, new Whole(range, isSkipped));
+  }
+
   /** Joins the pieces into which the borders of sectors have cut an arc or a skipped range. */
-  private static List<Piece> joined(List<Piece> pieces) {
-    List<Piece> starts = new ArrayList<>();
-    Piece previous = pieces.get(pieces.size() - 1);
-    for (Piece piece : pieces) {
-      if (!piece.whole().equals(previous.whole()) || piece.isSkipped() != previous.isSkipped()) {
+  private static List<Piece<Whole>> joined(List<Piece<Whole>> pieces) {
+    List<Piece<Whole>> starts = new ArrayList<>();
+    Piece<Whole> previous = pieces.get(pieces.size() - 1);
+    for (Piece<Whole> piece : pieces) {
+      if (!piece.value().equals(previous.value())) {
         starts.add(piece);
       }
       previous = piece;
@@ -99,19 +93,19 @@ final class CutTaker {
     if (starts.isEmpty()) {
       starts.add(pieces.get(0));
     }
-    List<Piece> joined = new ArrayList<>();
+    List<Piece<Whole>> joined = new ArrayList<>();
     for (int i = 0; i < starts.size(); i++) {
-      Piece start = starts.get(i);
+      Piece<Whole> start = starts.get(i);
       Id end = starts.get((i + 1) % starts.size()).range().from();
-      joined.add(new Piece(new Arc(start.range().from(), end), start.whole(), start.isSkipped()));
+      joined.add(new Piece<>(new Arc(start.range().from(), end), start.value()));
     }
     return joined;
   }
 
-  private void pause(List<Piece> pieces) {
+  private void pause(List<Piece<Whole>> pieces) {
     long backup = node.world.random().nextLong();
     List<Arc> ranges =
-        pieces.stream().filter(piece -> !piece.isSkipped()).map(Piece::range).toList();
+        pieces.stream().filter(piece -> !piece.value().isSkipped()).map(Piece::range).toList();
     Callbacks.<Arc, Result<CutMessage.TakeSnapshot>>gather(
         ranges,
         (range, paused) ->
@@ -130,7 +124,7 @@ final class CutTaker {
 
   /** Even after a failure, the snapshots are taken, because that ends the pauses. */
   private void snapshot(
-      long backup, List<Piece> pieces, List<Result<CutMessage.TakeSnapshot>> requests) {
+      long backup, List<Piece<Whole>> pieces, List<Result<CutMessage.TakeSnapshot>> requests) {
     Callbacks.<Result<CutMessage.TakeSnapshot>, Result<Held>>gather(
         requests,
         (paused, taken) ->
@@ -151,13 +145,13 @@ final class CutTaker {
         });
   }
 
-  private Cursor cursor(long backup, List<Piece> pieces, Iterator<Held> held) {
+  private Cursor cursor(long backup, List<Piece<Whole>> pieces, Iterator<Held> held) {
     List<CutMessage.Section> sections = new ArrayList<>();
-    for (Piece piece : pieces) {
+    for (Piece<Whole> piece : pieces) {
       sections.add(
           new CutMessage.Section(
               piece.range().from(),
-              piece.isSkipped() ? Optional.empty() : Optional.of(held.next())));
+              piece.value().isSkipped() ? Optional.empty() : Optional.of(held.next())));
     }
     return new Cursor(
         backup, sections, 0, Optional.empty(), BackupClock.now(node.world), includesDisposable);

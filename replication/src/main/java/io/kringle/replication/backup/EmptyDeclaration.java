@@ -9,6 +9,7 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RestoreMark;
+import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -21,8 +22,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Declares one range empty. Nothing is known of the lost arcs, so the new arc starts far beyond the
- * epochs of all others. They remember its epochs first, in case the range is lost again.
+ * Puts a key range that has lost all its replicas back into service, without data. Nothing is known
+ * of the lost arcs, so the new arc starts far beyond the epochs of all others. They remember its
+ * epochs first, in case the range is lost again.
  */
 final class EmptyDeclaration {
   /** A lost arc may have been recovered this much more often than any other. */
@@ -60,7 +62,7 @@ final class EmptyDeclaration {
             .map(arc -> arc.arc().from())
             .distinct()
             .toList();
-    Async.all(starts, RingBackups.CONCURRENCY, at -> reserve(at, plan.get()))
+    Async.all(starts, ArcWalk.MAX_CONCURRENCY, at -> reserve(at, plan.get()))
         .start(results -> create(plan.get()));
   }
 

@@ -2,7 +2,6 @@ package io.kringle.replication.backup;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
-import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
@@ -16,6 +15,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.RestoreMark.Step;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -33,9 +33,6 @@ import java.util.function.Consumer;
 /** Sends the requests of backups and restores to the leaders of the arcs. It keeps no state. */
 public final class RingBackups implements Backups {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  /** The maximum number of arcs that take a step at the same time. */
-  static final int CONCURRENCY = 32;
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -124,7 +121,7 @@ public final class RingBackups implements Backups {
     Arc section =
         request
             .end()
-            .map(end -> BackupSnapshots.remainder(skipped, request.at(), end))
+            .map(end -> ArcWalk.firstPiece(new Arc(request.at(), end), skipped))
             .orElse(skipped);
     return new BackupService.Page(
         section.from().toString(),
@@ -212,41 +209,25 @@ public final class RingBackups implements Backups {
         verified -> verified.proceed(done, any -> walk(plan, Step.FINISH, done)));
   }
 
-  /**
-   * Applies a step to every arc, and reports whether the restore is finished at any of them. Even
-   * after a failure it waits for all sectors, so that the next step cannot overtake this one.
-   */
+  /** Applies a step to every arc, and reports whether the restore is finished at any of them. */
   private void walk(RestorePlan plan, Step step, Consumer<Result<Boolean>> done) {
-    Callbacks.<Arc, Result<Boolean>>gather(
-        node.ring.leafSet().sectors(CONCURRENCY),
-        (sector, walked) ->
-            walk(new BackupMessage.TakeStep(sector.from(), plan, step), sector.to(), false, walked),
-        results -> done.accept(Result.all(results).map(finished -> finished.contains(true))));
+    ArcWalk.<Boolean>overRing(
+        client,
+        (rest, taken) -> take(new BackupMessage.TakeStep(rest.from(), plan, step), taken),
+        result -> done.accept(result.map(arcs -> arcs.stream().anyMatch(ArcWalk.Piece::value))));
   }
 
-  private void walk(
-      BackupMessage.TakeStep request,
-      Id end,
-      boolean wasAnyFinished,
-      Consumer<Result<Boolean>> done) {
+  private void take(BackupMessage.TakeStep request, Consumer<Result<ArcWalk.Piece<Boolean>>> done) {
     ask(
         request.at(),
         request,
         BackupMessage.StepTaken.class,
         done,
         taken -> {
-          Id next = BackupSnapshots.remainder(taken.range(), request.at(), end).to();
-          boolean isAnyFinished = wasAnyFinished || taken.isFinished();
           if (taken.isPartial()) {
-            walk(request, end, wasAnyFinished, done);
-          } else if (next.equals(end)) {
-            done.accept(Result.ok(isAnyFinished));
+            take(request, done);
           } else {
-            walk(
-                new BackupMessage.TakeStep(next, request.plan(), request.step()),
-                end,
-                isAnyFinished,
-                done);
+            done.accept(Result.ok(new ArcWalk.Piece<>(taken.range(), taken.isFinished())));
           }
         });
   }

@@ -4,7 +4,8 @@ import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.requests.LeaderCache;
+import io.kringle.replication.requests.ArcWalk;
+import io.kringle.replication.requests.ArcWalk.Piece;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.watches.HintMessage.ArcReport;
 import io.kringle.replication.watches.HintMessage.Collect;
@@ -16,14 +17,12 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Collects the report of a cell: from its four children, or, if the cell has few nodes, from the
- * leaders of its arcs. It keeps nothing between two rounds.
+ * Gathers the lists of recently changed keys for one part of the ring: from its four quarters, or,
+ * if the part has few nodes, from the leaders of its arcs. It keeps nothing between two rounds.
  */
 final class HintCollector {
   /** The time that a round waits for a silent node. */
@@ -53,8 +52,15 @@ final class HintCollector {
     Consumer<List<Report>> join = parts -> done.accept(joined(cell.arc(), parts));
     if (cell.depth() == Cell.MAX_DEPTH || timeout.compareTo(MIN_TIMEOUT) < 0 || isSmall(cell)) {
       long deadline = node.deadline(timeout);
-      Callbacks.<Arc, Report>gather(
-          knownArcs(cell.arc()), (part, answered) -> walk(request, part, deadline, answered), join);
+      ArcWalk.<Report>over(
+          client,
+          List.of(cell.arc()),
+          (rest, visited) -> visit(request, rest, deadline, visited),
+          result ->
+              join.accept(
+                  result.fold(
+                      arcs -> arcs.stream().map(Piece::value).toList(),
+                      failure -> List.of(silent(cell.arc())))));
     } else {
       Callbacks.<Cell, Report>gather(
           cell.children(), (child, answered) -> ask(child, request, timeout, answered), join);
@@ -81,41 +87,21 @@ final class HintCollector {
                     : silent(child.arc())));
   }
 
-  /** Cuts a range at the known borders of arcs, so that their leaders are asked concurrently. */
-  private List<Arc> knownArcs(Arc range) {
-    List<Arc> parts = new ArrayList<>();
-    Arc rest = range;
-    Optional<Arc> known = client.known(rest.from()).map(LeaderCache.Known::arc);
-    while (known.isPresent() && !known.get().covers(rest)) {
-      parts.add(new Arc(rest.from(), known.get().to()));
-      rest = new Arc(known.get().to(), range.to());
-      known = client.known(rest.from()).map(LeaderCache.Known::arc);
-    }
-    parts.add(rest);
-    return parts;
-  }
-
-  /** Asks the leaders of a range, one after the other. */
-  private void walk(Collect request, Arc range, long deadline, Consumer<Report> done) {
+  /** Asks the leader of the first arc of a range. If that fails, the whole range is silent. */
+  private void visit(
+      Collect request, Arc range, long deadline, Consumer<Result<Piece<Report>>> done) {
     client.execute(
         range.from(),
         new CollectArc(range.from(), request.cell(), request.prefixes(), request.isSurvey()),
         deadline,
-        result -> {
-          if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
-              && ok.value() instanceof ArcReport reply
-              && reply.arc().contains(range.from()))) {
-            done.accept(silent(range));
-          } else if (reply.arc().covers(range)) {
-            done.accept(reply.report());
-          } else {
-            walk(
-                request,
-                new Arc(reply.arc().to(), range.to()),
-                deadline,
-                rest -> done.accept(joined(range, List.of(reply.report(), rest))));
-          }
-        });
+        result ->
+            done.accept(
+                Result.ok(
+                    result instanceof Result.Ok<ClientMessage.Reply> ok
+                            && ok.value() instanceof ArcReport reply
+                            && reply.arc().contains(range.from())
+                        ? new Piece<>(reply.arc(), reply.report())
+                        : new Piece<>(range, silent(range)))));
   }
 
   private static Report silent(Arc arc) {
