@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ final class Lockstep implements Waiter {
 
   private final Simulation simulation;
   private final Options options;
+
+  /** Selects by name the handlers that get a thread, although the others run inline. */
+  private final Predicate<String> mayBlock;
+
   private final Supplier<String> describeRun;
   private final Deque<HandlerThread> idle = new ArrayDeque<>();
   private final Set<HandlerCall> suspended = new LinkedHashSet<>();
@@ -48,7 +53,12 @@ final class Lockstep implements Waiter {
   /** The settings of {@link SimulatedRingBuilder} for handlers. */
   record Options(boolean inline, Duration stallTimeout) {}
 
-  Lockstep(Simulation simulation, Options options, Supplier<String> describeRun) {
+  Lockstep(
+      Simulation simulation,
+      Options options,
+      Predicate<String> mayBlock,
+      Supplier<String> describeRun) {
+    this.mayBlock = mayBlock;
     this.simulation = simulation;
     this.options = options;
     this.describeRun = describeRun;
@@ -59,7 +69,7 @@ final class Lockstep implements Waiter {
    * starts runs in a later event, since the other may hold a lock that it needs.
    */
   void start(HandlerOwner node, String name, boolean onLoop, Runnable code) {
-    if (options.inline() || (onLoop && running != null)) {
+    if ((options.inline() && !mayBlock.test(name)) || (onLoop && running != null)) {
       code.run();
     } else if (running != null) {
       node.after(Duration.ZERO, () -> start(node, name, false, code));

@@ -39,6 +39,10 @@ final class NodeLog {
     this.time = time;
   }
 
+  boolean isEnabled() {
+    return isEnabled;
+  }
+
   public void add(String what, Object peer, Object about) {
     if (!isEnabled) {
       return;
@@ -62,12 +66,12 @@ final class NodeLog {
 
   /** Returns a world that logs outgoing messages. */
   World watching(World world) {
-    return new WatchedWorld(world);
+    return isEnabled ? new WatchedWorld(world) : world;
   }
 
   /** Returns a stack that logs incoming messages. */
   Inbound watching(Inbound stack) {
-    return new WatchedStack(stack);
+    return isEnabled ? new WatchedStack(stack) : stack;
   }
 
   private final class WatchedWorld extends ForwardingWorld {

@@ -3,10 +3,12 @@ package io.kringle.testing;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Peer;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks inside the running nodes of a simulated ring, for Kringle's own checks. */
+/** Looks inside the nodes of a simulated ring, for Kringle's own checks. */
 public final class RingInspector {
 
   private RingInspector() {}
@@ -39,5 +41,21 @@ public final class RingInspector {
   /** Returns the arcs that a node stores. */
   public static List<ArcStatus> arcs(SimulatedRing<?> ring, int node) {
     return ring.up(node).instance().stack().records().arcs();
+  }
+
+  /** Returns the identity of a member, or the one with which it will start if it is down. */
+  public static Peer self(SimulatedRing<?> ring, int node) {
+    SimulatedMember<?> member = ring.member(node);
+    return new Peer(member.id(), member.endpoint(), member.directory().identity().incarnation());
+  }
+
+  /** Returns the disk of a node, which may be down. */
+  public static SimulatedDisk disk(SimulatedRing<?> ring, int node) {
+    return ring.member(node).directory().records();
+  }
+
+  /** Returns whether the disk of a node names a ring, to which the node will return. */
+  public static boolean remembersRing(SimulatedRing<?> ring, int node) {
+    return ring.member(node).remembersRing();
   }
 }

@@ -2,8 +2,12 @@ package io.kringle.testing;
 
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.Identity;
+import io.kringle.replication.protocol.Redundancy;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.memory.SimulatedDisk;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -50,6 +54,30 @@ final class SimulatedDirectory {
   void move(Id target) {
     records.lose();
     identity = new Identity(target, random.nextLong(), Optional.empty());
+  }
+
+  /** Deletes the records. The node keeps its id, and remembers its ring and its peers. */
+  void becomeNewMember() {
+    move(id());
+  }
+
+  /** Treats a damaged write-ahead log as a real node does at its start. */
+  void checkLog(Codec codec) {
+    if (!records.isLogDamaged()) {
+      return;
+    }
+    if (Redundancy.of(records.remainingMetas(), codec, id(), identity.incarnation())
+        == Redundancy.AMPLE) {
+      becomeNewMember();
+    } else {
+      records.dropDamaged();
+    }
+  }
+
+  /** Replaces the records and the remembered peers with an earlier copy. */
+  void putBack(SimulatedDisk.Copy copy, List<RememberedPeers.Remembered> peers) {
+    records.putBack(copy);
+    memory = new RingMemory(memory.ring(), new RememberedPeers(peers));
   }
 
   Identity identity() {

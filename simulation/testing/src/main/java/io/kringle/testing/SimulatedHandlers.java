@@ -30,6 +30,7 @@ final class SimulatedHandlers implements Handlers {
   private final NodeConfig config;
   private final Lockstep lockstep;
   private final HandlerFailureLog failures;
+  private final boolean logsFailures;
   private final Handlers onLoop;
 
   /** The threads of the calls that have started and not ended, in the order of their start. */
@@ -42,7 +43,8 @@ final class SimulatedHandlers implements Handlers {
   private boolean stopping;
   private boolean interrupted;
 
-  SimulatedHandlers(HandlerOwner node, NodeConfig config, Lockstep lockstep) {
+  SimulatedHandlers(HandlerOwner node, NodeConfig config, Lockstep lockstep, boolean logsFailures) {
+    this.logsFailures = logsFailures;
     this.node = node;
     this.config = config;
     this.lockstep = lockstep;
@@ -97,7 +99,7 @@ final class SimulatedHandlers implements Handlers {
 
   @Override
   public void failed(String handler, Throwable thrown) {
-    if (isAlive()) {
+    if (logsFailures && isAlive()) {
       failures.report(handler, thrown);
     }
   }

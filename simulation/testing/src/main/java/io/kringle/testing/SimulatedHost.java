@@ -50,7 +50,7 @@ final class SimulatedHost {
     this.settings = new LinkedHashMap<>(settings);
     configs.put(this.settings, NodeConfig.load(Optional.empty(), settings));
     simulation = simulator.apply(this::throughBytes);
-    lockstep = new Lockstep(simulation, options, this::toString);
+    lockstep = new Lockstep(simulation, options, filter::mayBlock, this::toString);
   }
 
   private Message throughBytes(Message message) {

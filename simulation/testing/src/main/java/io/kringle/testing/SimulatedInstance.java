@@ -18,6 +18,7 @@ import io.kringle.replication.protocol.NoStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -74,44 +75,49 @@ final class SimulatedInstance {
     this.codec = codec;
     this.at = at;
     this.log = log;
-    this.seeds = List.copyOf(seeds);
+    this.seeds = List.copyOf(filter.seeds(seeds));
     parts = boot();
     process = new HandlerOwner(parts.node(), parts.world());
-    handlers = new SimulatedHandlers(process, config, lockstep);
+    handlers = new SimulatedHandlers(process, config, lockstep, log.isEnabled());
     kringle = new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), payloadTypes);
     entered = kringle.begin(beforeJoin);
   }
 
   private Parts boot() {
+    directory.checkLog(codec);
     Identity identity = directory.identity();
     // A client keeps no records, so each of its starts is a new incarnation.
     long incarnation = identity.incarnation() + (at.isClient() ? simulation.now() : 0);
     Peer self = new Peer(identity.id(), at, incarnation);
     CompletableFuture<Function<SimulatedNode, Parts>> assembled = new CompletableFuture<>();
+    CompletableFuture<Inbound> inbound = new CompletableFuture<>();
     simulation.limitConnections(self.id(), config.transport().maxConnections());
     SimulatedNode node =
         simulation.start(
             self,
             bare -> {
-              World world = log.watching(bare);
-              ArcStorage records =
-                  self.isClient()
-                      ? new NoStorage()
-                      : filter.around(directory.records().open(world));
+              World world = filter.around(self, log.watching(bare), inbound::join);
+              ArcStorage records = self.isClient() ? new NoStorage() : open(world);
               NodeStack stack =
                   new NodeStack(
                       world,
                       codec,
                       self,
-                      StackConfig.of(config),
+                      filter.around(self, StackConfig.of(config)),
                       records,
                       directory.memory().peers(),
                       collections -> filter.around(world, collections),
                       keyed -> filter.around(world, keyed));
               assembled.complete(started -> new Parts(started, world, records, stack));
-              return log.watching(stack);
+              inbound.complete(log.watching(filter.around(stack)));
+              return inbound.join();
             });
     return assembled.join().apply(node);
+  }
+
+  private ArcStorage open(World world) {
+    filter.opening(directory.records());
+    return filter.around(directory.records().open(world));
   }
 
   /** Closes the layers, runs a task, and creates new layers in the same process. */
@@ -122,7 +128,7 @@ final class SimulatedInstance {
     simulation.kill(before);
     between.run();
     if (directory.id().equals(before) && !config.persistsRecords()) {
-      directory.move(before);
+      directory.becomeNewMember();
     }
     simulation.rename(before, directory.id());
     parts = boot();

@@ -90,7 +90,10 @@ public final class SimulatedRingBuilder<S> {
     return this;
   }
 
-  /** Leaves the {@linkplain SimulatedRing#log logs} empty, which saves memory in a large ring. */
+  /**
+   * Leaves the {@linkplain SimulatedRing#log logs} empty, and logs no failures of handlers. This
+   * saves memory in a large ring.
+   */
   public SimulatedRingBuilder<S> withoutLogs() {
     hasLogs = false;
     return this;

@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.OnStop;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.node.NodeStack;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -53,7 +54,7 @@ final class SimulatedSupervisor implements Supervisor {
         () -> {
           begun.accept(mailbox());
           calls.connect(mailbox());
-          instance.stack().replication().onStorageRecovered(this::reopenStorage);
+          restartOnRequest(instance.stack(), joined);
           instance.inStep(stack -> instance.enter(result -> entered(result, joined)));
         });
     return joined;
@@ -87,8 +88,14 @@ final class SimulatedSupervisor implements Supervisor {
                 });
   }
 
-  private void reopenStorage() {
-    var unused = restart(() -> {});
+  /** Restarts the node once if its storage asks for it, but only after it has joined its ring. */
+  private void restartOnRequest(NodeStack stack, CompletableFuture<Id> joined) {
+    CompletableFuture<Runnable> requested = new CompletableFuture<>();
+    stack.replication().onStorageRecovered(() -> requested.complete(() -> {}));
+    stack
+        .replication()
+        .onOutdated(reason -> requested.complete(instance.directory()::becomeNewMember));
+    var unused = requested.thenAcceptBoth(joined, (between, ring) -> restart(between));
   }
 
   /** Ends a client whose ring has been replaced. Its next start joins the new ring. */
