@@ -11,14 +11,21 @@ import org.junit.jupiter.api.Test;
 final class LifecycleCoverageTest {
   @Test
   void workloadCoversEveryFeatureThatStoresData() {
-    List<String> activities =
-        Workloads.ACTIVITIES.stream()
-            .map(provider -> provider.factory().getClass().getNestHost().getSimpleName())
+    List<String> drivers =
+        Workloads.DRIVERS.stream()
+            .map(
+                provider ->
+                    provider
+                        .factory()
+                        .getClass()
+                        .getNestHost()
+                        .getSimpleName()
+                        .replace("Activity", "Driver"))
             .toList();
 
     assertThat(Features.all())
-        .map(feature -> feature.getClass().getSimpleName().replace("Feature", "Activity"))
-        .filteredOn(expected -> !activities.contains(expected))
-        .containsOnly("MembersActivity", "PeersActivity");
+        .map(feature -> feature.getClass().getSimpleName().replace("Feature", "Driver"))
+        .filteredOn(expected -> !drivers.contains(expected))
+        .containsOnly("MembersDriver", "PeersDriver");
   }
 }

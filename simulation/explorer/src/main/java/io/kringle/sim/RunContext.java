@@ -123,7 +123,7 @@ public class RunContext {
   public void check(Supplier<Optional<String>> phases) {
     try {
       phases.get().ifPresent(this::fail);
-    } catch (RuntimeException thrown) {
+    } catch (RuntimeException | AssertionError thrown) {
       // Justification for the broad catch: any exception in a step of a node fails this seed only.
       StackTraceElement[] at = thrown.getStackTrace();
       violation = Optional.of("a node threw " + thrown + (at.length == 0 ? "" : ", at " + at[0]));

@@ -5,7 +5,6 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.RingView;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -23,8 +22,8 @@ import java.util.stream.Stream;
  *
  * @param <N> the type of the nodes
  */
-public final class SimulatedCluster<N extends NodeUnderTest> {
-  private static final int MAX_FOUNDERS = 3;
+public final class SimulatedCluster<N extends NodeUnderTest>
+    implements Cluster<SimulatedProcess<N>> {
   private static final Duration START_INTERVAL = Duration.ofSeconds(1);
 
   private final RunContext context;
@@ -56,7 +55,8 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   }
 
   /** Starts a new process, unless the maximum is reached. */
-  public void add() {
+  @Override
+  public void grow() {
     if (processes.size() < max) {
       newProcess().start();
     }
@@ -75,6 +75,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   }
 
   /** Returns all clients ever created. */
+  @Override
   public List<SimulatedProcess<N>> clients() {
     return List.copyOf(clients);
   }
@@ -91,22 +92,9 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   }
 
   /** Returns the processes of all members ever created. */
-  public List<SimulatedProcess<N>> processes() {
+  @Override
+  public List<SimulatedProcess<N>> members() {
     return List.copyOf(processes);
-  }
-
-  public List<SimulatedProcess<N>> up() {
-    return processes.stream().filter(SimulatedProcess::isUp).toList();
-  }
-
-  /** Returns the processes that are in the ring. */
-  public List<SimulatedProcess<N>> active() {
-    return processes.stream().filter(SimulatedProcess::isActive).toList();
-  }
-
-  /** Returns the active processes that are not paused. */
-  public List<SimulatedProcess<N>> awake() {
-    return active().stream().filter(SimulatedProcess::isAwake).toList();
   }
 
   /** Returns the processes on which an application can run now: awake members and clients. */
@@ -131,17 +119,14 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return processes.stream().mapToInt(SimulatedProcess::failedJoins).sum();
   }
 
-  /** Returns the running processes, ordered by id. */
-  public List<SimulatedProcess<N>> upInOrder() {
-    return up().stream().sorted(Comparator.comparing(up -> up.self().id())).toList();
-  }
-
   /** Returns whether the process is a seed of the others. */
+  @Override
   public boolean isFounder(SimulatedProcess<N> process) {
     return process.number() < founders;
   }
 
   /** Returns whether the ring survives the loss of this process's disk. */
+  @Override
   public boolean mayLoseDisk(SimulatedProcess<N> process) {
     boolean isRemembered =
         !isFounder(process)

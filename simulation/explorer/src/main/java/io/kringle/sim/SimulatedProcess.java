@@ -5,12 +5,9 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.memory.SimulatedDisk;
-import io.kringle.testkit.CheckedWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +23,9 @@ import java.util.function.Consumer;
  *
  * @param <N> the type of the node
  */
-public final class SimulatedProcess<N extends NodeUnderTest> {
+public final class SimulatedProcess<N extends NodeUnderTest> implements Machine {
   private static final Duration MIN_RESTART_DELAY = Duration.ofSeconds(1);
   private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(5);
-
-  private static final int MAX_STEPS_PER_INSTANT = 100_000;
-
-  /** An instance normally takes tens of thousands of steps. More indicates a message storm. */
-  private static final long MAX_STEPS = 5_000_000;
 
   private final RunContext context;
   private final NodeFactory<N> factory;
@@ -50,7 +42,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   private Peer self;
   private Optional<Id> ringOnDisk = Optional.empty();
   private RememberedPeers remembered = new RememberedPeers();
-  private Optional<Instance> instance = Optional.empty();
+  private Optional<N> instance = Optional.empty();
   private boolean isTrying;
   private boolean isLeaving;
   private int failedJoins;
@@ -125,18 +117,24 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   private void begin(Consumer<N> enter) {
     isTrying = true;
     isLeaving = false;
+    awakeFrom = -1;
+    StepChecker steps = new StepChecker(context.simulation(), self);
     context
         .simulation()
         .start(
             self,
             world -> {
-              Instance begun = new Instance(world);
-              awakeFrom = -1;
-              instance = Optional.of(begun);
-              begun.node.onOutdated(
-                  reason -> later(Duration.ZERO, begun.node, () -> becomeNewMember(reason)));
-              enter.accept(begun.node);
-              return begun;
+              N node =
+                  factory.assemble(
+                      context.filter().around(self, steps.around(world), () -> steps),
+                      self,
+                      remembered,
+                      disk);
+              instance = Optional.of(node);
+              node.onOutdated(reason -> later(Duration.ZERO, node, () -> becomeNewMember(reason)));
+              Inbound checked = steps.around(node, node::checkInvariants);
+              enter.accept(node);
+              return checked;
             });
   }
 
@@ -159,6 +157,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Starts the process, unless it is running or about to be restarted. */
+  @Override
   public void startIfDown() {
     if (!isUp() && !isTrying) {
       start();
@@ -206,6 +205,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Kills the process, which resets its connections. */
+  @Override
   public void kill() {
     if (isUp()) {
       end();
@@ -214,6 +214,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Stops the process as a power cut does, without notice to its peers. */
+  @Override
   public void vanish() {
     if (isUp()) {
       context.simulation().vanish(self.id());
@@ -228,6 +229,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
    * @param keepsId whether the node returns with its configured id, or with a new id at the same
    *     address
    */
+  @Override
   public void loseDisk(boolean keepsId) {
     disk.lose();
     Id id = keepsId ? self.id() : context.random().id();
@@ -248,6 +250,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Pauses the process, as a long garbage collection does. */
+  @Override
   public void pause(Duration duration) {
     if (isUp()) {
       context.simulation().pause(self.id(), duration);
@@ -256,13 +259,15 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Stops the process gracefully. */
-  public void leave() {
+  @Override
+  public void stop() {
     isTrying = false;
     isLeaving = isUp();
     node().ifPresent(node -> node.leave(() -> later(Duration.ZERO, node, this::end)));
   }
 
   /** Leaves the ring permanently and erases the disk, unless the other nodes need this one. */
+  @Override
   public void drain() {
     isLeaving = isUp();
     node()
@@ -290,6 +295,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     start();
   }
 
+  @Override
   public boolean isUp() {
     return instance.isPresent();
   }
@@ -301,7 +307,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
 
   /** Returns the node, or empty while the process is down. */
   public Optional<N> node() {
-    return instance.map(present -> present.node);
+    return instance;
   }
 
   /** Returns the node of a process that must be running. */
@@ -319,6 +325,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Returns whether the process is running and not paused. */
+  @Override
   public boolean isAwake() {
     return isUp() && context.now() > awakeFrom;
   }
@@ -329,6 +336,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Returns whether the node is in the ring. */
+  @Override
   public boolean isActive() {
     return node().filter(node -> node.ring().isActive()).isPresent();
   }
@@ -338,6 +346,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /** Returns the current or latest identity of the node. */
+  @Override
   public Peer self() {
     return self;
   }
@@ -354,65 +363,5 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   @Override
   public String toString() {
     return (self.isClient() ? "client " : "node ") + number + " (" + self.id().brief() + ")";
-  }
-
-  /** One start of the process. Checks the node's invariants after its steps. */
-  private final class Instance implements Inbound {
-    private final N node;
-    private final int stepsPerCheck = CheckLevel.stepsPerCheck(context.simulation().seed());
-    private long checkedAt;
-    private int stepsNow;
-    private long steps;
-
-    Instance(World world) {
-      World checked = new CheckedWorld(world, this::check);
-      Peer present = self;
-      node =
-          factory.assemble(
-              context.filter().around(present, checked, () -> this), present, remembered, disk);
-    }
-
-    private void check() {
-      if (steps % stepsPerCheck == 0) {
-        node.checkInvariants();
-      }
-      long now = context.now();
-      stepsNow = now == checkedAt ? stepsNow + 1 : 1;
-      checkedAt = now;
-      if (stepsNow > MAX_STEPS_PER_INSTANT) {
-        throw new IllegalStateException(self + " is in a busy loop: virtual time does not advance");
-      }
-      steps++;
-      if (steps > MAX_STEPS) {
-        throw new IllegalStateException(
-            self
-                + " is sending or handling messages without end; the number of events has reached "
-                + steps);
-      }
-    }
-
-    @Override
-    public void received(Peer from, Message message) {
-      node.received(from, message);
-      check();
-    }
-
-    @Override
-    public void declined(Peer member, List<Message> unsent) {
-      node.declined(member, unsent);
-      check();
-    }
-
-    @Override
-    public void unreachable(Peer peer, String reason) {
-      node.unreachable(peer, reason);
-      check();
-    }
-
-    @Override
-    public void contactFailed(Endpoint contact, String reason) {
-      node.contactFailed(contact, reason);
-      check();
-    }
   }
 }

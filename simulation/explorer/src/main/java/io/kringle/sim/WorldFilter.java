@@ -12,8 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Intercepts a simulated node's calls to its environment, storage and replicated collections. Tests
- * plant bugs with a filter, to show that a workload finds them. The lifecycle simulation applies
- * only the methods of {@link StackFilter}.
+ * plant bugs with a filter, to show that a workload finds them.
  */
 @FunctionalInterface
 public interface WorldFilter extends StackFilter {
@@ -21,6 +20,7 @@ public interface WorldFilter extends StackFilter {
   WorldFilter NONE = (self, world, node) -> world;
 
   /** Wraps the world of a node. The supplier must not be called before the node is assembled. */
+  @Override
   World around(Peer self, World world, Supplier<Inbound> node);
 
   /** Returns a filter that applies {@code below} to the item collections, and then this filter. */

@@ -1,13 +1,16 @@
 package io.kringle.workloads;
 
+import io.kringle.sim.Figure;
 import io.kringle.sim.explore.ExploreRun;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.LifecycleRun;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.lifecycle.Procedures;
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.Workload;
-import io.kringle.workloads.blobs.BlobsActivity;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.workloads.blobs.BlobsDriver;
 import io.kringle.workloads.blobs.BlobsWorkload;
-import io.kringle.workloads.caches.CachesActivity;
-import io.kringle.workloads.entities.EntitiesActivity;
+import io.kringle.workloads.caches.CachesDriver;
+import io.kringle.workloads.entities.EntitiesDriver;
 import io.kringle.workloads.leases.LeasesActivity;
 import io.kringle.workloads.leases.LeasesRun;
 import io.kringle.workloads.pubsub.TopicsActivity;
@@ -21,15 +24,16 @@ import io.kringle.workloads.tasks.CallsActivity;
 import io.kringle.workloads.tasks.TasksActivity;
 import io.kringle.workloads.tasks.TasksRun;
 import io.kringle.workloads.transactions.TransactionsRun;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The list of all workloads. */
 public final class Workloads {
-  /** The features of the lifecycle simulation. A run depends on their order. */
-  public static final List<Activity.Provider> ACTIVITIES =
+  /** The drivers of all features. A run depends on their order. */
+  public static final List<Driver.Provider> DRIVERS =
       List.of(
-          BlobsActivity.PROVIDER,
-          CachesActivity.PROVIDER,
+          BlobsDriver.PROVIDER,
+          CachesDriver.PROVIDER,
           CallsActivity.PROVIDER,
           LeasesActivity.PROVIDER,
           TopicsActivity.PROVIDER,
@@ -37,15 +41,58 @@ public final class Workloads {
           SagasActivity.PROVIDER,
           TasksActivity.PROVIDER,
           BankActivity.PROVIDER,
-          EntitiesActivity.PROVIDER);
+          EntitiesDriver.PROVIDER);
+
+  private static final Workload ALL_FEATURES =
+      new Workload(
+          "all",
+          "Run all features together, each under a light load, under random faults. Check what the"
+              + " simulations of the single features check.",
+          WorkloadOption.ofFaultyRing(),
+          figures(List.of(), DRIVERS),
+          Run.light(DRIVERS)::run);
+
+  private static final Workload CACHES =
+      new Workload(
+          "caches",
+          "Read, load, write and invalidate the entries of small caches under random faults. Check"
+              + " that no value is stale, and that the limits of their sizes hold.",
+          WorkloadOption.ofFaultyRing(),
+          figures(List.of(), List.of(CachesDriver.PROVIDER)),
+          Run.of(CachesDriver.PROVIDER)::run);
+
+  private static final Workload ENTITIES =
+      new Workload(
+          "entities",
+          "Send commands to durable entities under random faults. Check that each acknowledged"
+              + " command, and its message or timer, takes effect once and in order.",
+          WorkloadOption.ofFaultyRing(),
+          figures(List.of(), List.of(EntitiesDriver.PROVIDER)),
+          Run.of(EntitiesDriver.PROVIDER)::run);
+
+  private static final Workload LIFECYCLE =
+      new Workload(
+          "lifecycle",
+          "Run all features while an operator restarts, replaces, scales, rebalances, backs up and"
+              + " restores the ring, and waits only for readiness and status. Check that nothing"
+              + " acknowledged is lost, that there is one ring, that no lease has two holders, that"
+              + " no version is issued twice, and that any one node can be lost whenever status"
+              + " says ok. Of the faults, it injects crash, disk-loss, pause, drift, loss,"
+              + " duplication, reordering, partition and slow-disk.",
+          List.of(Procedures.NODES, Procedures.COUNT),
+          figures(Procedures.FIGURES, DRIVERS),
+          Run.withProcedures(DRIVERS)::run);
 
   /** The subcommands of {@code kringle sim}, ordered by name. */
   public static final List<Workload> ALL =
       List.of(
+          ALL_FEATURES,
           BlobsWorkload.WORKLOAD,
+          CACHES,
+          ENTITIES,
           ExploreRun.WORKLOAD,
           LeasesRun.WORKLOAD,
-          LifecycleRun.workload(ACTIVITIES),
+          LIFECYCLE,
           SagasRun.WORKLOAD,
           TasksRun.WORKLOAD,
           StoreRun.WORKLOAD,
@@ -53,4 +100,11 @@ public final class Workloads {
           TransactionsRun.WORKLOAD);
 
   private Workloads() {}
+
+  private static List<Figure> figures(List<Figure> first, List<Driver.Provider> drivers) {
+    List<Figure> figures = new ArrayList<>(first);
+    drivers.forEach(driver -> figures.add(driver.figure()));
+    figures.add(Figure.MESSAGES);
+    return figures;
+  }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
 import io.kringle.workloads.leases.LeasesRun;

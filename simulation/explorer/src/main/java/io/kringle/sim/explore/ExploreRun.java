@@ -129,7 +129,7 @@ public final class ExploreRun {
         random.chance(0.3) ? Duration.ZERO : random.between(Duration.ofMillis(10), SLOWEST_GROWTH);
     ring.createRing();
     for (int i = 1; i < nodes; i++) {
-      simulation.at(within.multipliedBy(i).dividedBy(nodes), ring::add);
+      simulation.at(within.multipliedBy(i).dividedBy(nodes), ring::grow);
     }
     simulation.run(within);
     boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
@@ -142,8 +142,10 @@ public final class ExploreRun {
 
   private Optional<String> injectFaults() {
     simulation.run(random.between(Duration.ofMillis(1), MAX_REST));
+    ring.faultsBegin();
     new RandomFaults<>(context, ring, config.faults())
         .run(Duration.ofMinutes(config.get(MINUTES)), node -> startLookup(node, random.id()));
+    ring.faultsEnd();
     return Optional.empty();
   }
 

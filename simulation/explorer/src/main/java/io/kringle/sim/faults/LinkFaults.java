@@ -1,9 +1,11 @@
 package io.kringle.sim.faults;
 
 import io.kringle.ring.Id;
+import io.kringle.sim.Cluster;
+import io.kringle.sim.FaultKind;
+import io.kringle.sim.Machine;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
 import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +23,13 @@ final class LinkFaults {
   private static final int MAX_LINKS = 20;
 
   private final RunContext context;
-  private final SimulatedCluster<?> ring;
+  private final Cluster<?> ring;
   private final SeededRandom random;
   private final SimulatedNetwork network;
 
   private record Link(Id from, Id to) {}
 
-  LinkFaults(RunContext context, SimulatedCluster<?> ring) {
+  LinkFaults(RunContext context, Cluster<?> ring) {
     this.context = context;
     this.ring = ring;
     this.random = context.random();
@@ -75,7 +77,7 @@ final class LinkFaults {
   }
 
   private List<Id> ids() {
-    return Stream.concat(ring.processes().stream(), ring.clients().stream())
+    return Stream.<Machine>concat(ring.members().stream(), ring.clients().stream())
         .map(process -> process.self().id())
         .toList();
   }

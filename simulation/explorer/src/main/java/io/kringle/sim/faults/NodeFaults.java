@@ -1,10 +1,10 @@
 package io.kringle.sim.faults;
 
-import io.kringle.sim.NodeUnderTest;
+import io.kringle.sim.Cluster;
+import io.kringle.sim.FaultKind;
+import io.kringle.sim.Machine;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 /**
  * Injects node faults into a simulation: crashes, joins, departures, pauses and clock drift.
  *
- * @param <N> the type of the nodes
+ * @param <M> the type of the machines
  */
-final class NodeFaults<N extends NodeUnderTest> {
+final class NodeFaults<M extends Machine> {
   private static final Duration MIN_RETURN_DELAY = Duration.ofMillis(10);
   private static final Duration MAX_RETURN_DELAY = Duration.ofSeconds(90);
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
@@ -25,13 +25,12 @@ final class NodeFaults<N extends NodeUnderTest> {
   private static final int LARGEST_RACK = 12;
 
   private final RunContext context;
-  private final SimulatedCluster<N> ring;
+  private final Cluster<M> ring;
   private final SeededRandom random;
   private final Supplier<Duration> left;
   private final boolean disksAreLost;
 
-  NodeFaults(
-      RunContext context, SimulatedCluster<N> ring, Supplier<Duration> left, boolean disksAreLost) {
+  NodeFaults(RunContext context, Cluster<M> ring, Supplier<Duration> left, boolean disksAreLost) {
     this.context = context;
     this.ring = ring;
     this.random = context.random();
@@ -49,8 +48,8 @@ final class NodeFaults<N extends NodeUnderTest> {
         new Fault(FaultKind.CRASH, () -> crash(some((ring.up().size() + 1) / 2))),
         new Fault(FaultKind.CRASH, () -> crash(rack())),
         new Fault(FaultKind.CRASH, this::crashSoonAfterEachOther),
-        new Fault(FaultKind.JOIN, ring::add),
-        new Fault(FaultKind.JOIN, ring::add),
+        new Fault(FaultKind.JOIN, ring::grow),
+        new Fault(FaultKind.JOIN, ring::grow),
         new Fault(FaultKind.JOIN, this::addSeveral),
         new Fault(FaultKind.LEAVE, () -> leave(some(1))),
         new Fault(FaultKind.LEAVE, () -> leave(rack())),
@@ -63,14 +62,14 @@ final class NodeFaults<N extends NodeUnderTest> {
         new Fault(FaultKind.DRIFT, () -> drift(ring.up())));
   }
 
-  private List<SimulatedProcess<N>> some(int count) {
+  private List<M> some(int count) {
     return random.some(ring.up(), count);
   }
 
   /** Returns consecutive nodes of the ring, sometimes as many as a whole leaf set. */
-  private List<SimulatedProcess<N>> rack() {
-    List<SimulatedProcess<N>> circle = ring.upInOrder();
-    List<SimulatedProcess<N>> rack = new ArrayList<>();
+  private List<M> rack() {
+    List<M> circle = ring.upInOrder();
+    List<M> rack = new ArrayList<>();
     if (!circle.isEmpty()) {
       int first = random.between(0, circle.size() - 1);
       int size = Math.min(random.between(2, LARGEST_RACK), circle.size());
@@ -81,14 +80,14 @@ final class NodeFaults<N extends NodeUnderTest> {
     return rack;
   }
 
-  private void crash(List<SimulatedProcess<N>> victims) {
+  private void crash(List<M> victims) {
     boolean noticed = random.chance(0.5);
     victims.forEach(victim -> crash(victim, noticed));
   }
 
   private void crashSoonAfterEachOther() {
     Duration after = Duration.ZERO;
-    for (SimulatedProcess<N> victim : some(random.between(2, MAX_VICTIMS))) {
+    for (M victim : some(random.between(2, MAX_VICTIMS))) {
       after = after.plus(random.between(Duration.ofMillis(10), Duration.ofSeconds(10)));
       if (after.compareTo(left.get()) < 0) {
         context.after(after, () -> crash(victim, random.chance(0.5)));
@@ -96,7 +95,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     }
   }
 
-  private void crash(SimulatedProcess<N> victim, boolean noticed) {
+  private void crash(M victim, boolean noticed) {
     context.log(victim + (noticed ? " is killed" : " vanishes"));
     if (noticed) {
       victim.kill();
@@ -111,7 +110,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     mayReturn(victim);
   }
 
-  private void mayReturn(SimulatedProcess<N> gone) {
+  private void mayReturn(M gone) {
     if (random.chance(0.8)) {
       Duration after = random.between(MIN_RETURN_DELAY, MAX_RETURN_DELAY);
       if (after.compareTo(left.get()) < 0) {
@@ -120,8 +119,8 @@ final class NodeFaults<N extends NodeUnderTest> {
     }
   }
 
-  private void drain(List<SimulatedProcess<N>> leavers) {
-    for (SimulatedProcess<N> leaver : leavers) {
+  private void drain(List<M> leavers) {
+    for (M leaver : leavers) {
       if (leaver.isAwake() && leaver.isActive() && !ring.isFounder(leaver)) {
         context.log(leaver + " leaves permanently");
         leaver.drain();
@@ -133,22 +132,22 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void addSeveral() {
     int count = random.between(2, MAX_VICTIMS);
     for (int i = 0; i < count; i++) {
-      ring.add();
+      ring.grow();
     }
   }
 
-  private void leave(List<SimulatedProcess<N>> leavers) {
-    for (SimulatedProcess<N> leaver : leavers) {
+  private void leave(List<M> leavers) {
+    for (M leaver : leavers) {
       if (leaver.isAwake()) {
         context.log(leaver + " leaves");
-        leaver.leave();
+        leaver.stop();
         mayReturn(leaver);
       }
     }
   }
 
-  private void pause(List<SimulatedProcess<N>> sleepers) {
-    for (SimulatedProcess<N> sleeper : sleepers) {
+  private void pause(List<M> sleepers) {
+    for (M sleeper : sleepers) {
       Duration duration = atMostWhatIsLeft(random.between(MIN_PAUSE, MAX_PAUSE));
       context.log(sleeper + " pauses for " + duration.toMillis() + " ms");
       sleeper.pause(duration);
@@ -159,8 +158,8 @@ final class NodeFaults<N extends NodeUnderTest> {
     return duration.compareTo(left.get()) < 0 ? duration : left.get();
   }
 
-  private void drift(List<SimulatedProcess<N>> some) {
-    for (SimulatedProcess<N> one : some) {
+  private void drift(List<M> some) {
+    for (M one : some) {
       double rate = random.upTo(2 * MAX_DRIFT) - MAX_DRIFT;
       context.log("%s now has a clock whose speed is off by %.1f %%".formatted(one, 100 * rate));
       context.simulation().drift(one.self().id(), rate);

@@ -1,10 +1,10 @@
 package io.kringle.sim.faults;
 
-import io.kringle.sim.NodeUnderTest;
+import io.kringle.sim.Cluster;
+import io.kringle.sim.FaultKind;
+import io.kringle.sim.Machine;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +15,9 @@ import java.util.function.Consumer;
  * Injects random faults into a simulation at random times. The mean interval is drawn once per run,
  * so that runs range from calm to chaotic.
  *
- * @param <N> the type of the nodes
+ * @param <M> the type of the machines
  */
-public final class RandomFaults<N extends NodeUnderTest> {
+public final class RandomFaults<M extends Machine> {
   private static final Duration BUSIEST = Duration.ofMillis(1_500);
   private static final Duration CALMEST = Duration.ofSeconds(30);
   private static final Duration USE_INTERVAL = Duration.ofSeconds(1);
@@ -25,7 +25,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
   private static final double SIMULTANEOUS_PROBABILITY = 0.15;
 
   private final RunContext context;
-  private final SimulatedCluster<N> ring;
+  private final Cluster<M> ring;
   private final SeededRandom random;
   private final List<Fault> kinds = new ArrayList<>();
   private final LinkFaults links;
@@ -34,13 +34,13 @@ public final class RandomFaults<N extends NodeUnderTest> {
   private long end;
 
   /** Creates an injector for the allowed kinds of faults. */
-  public RandomFaults(RunContext context, SimulatedCluster<N> ring, Set<FaultKind> allowed) {
+  public RandomFaults(RunContext context, Cluster<M> ring, Set<FaultKind> allowed) {
     this.context = context;
     this.ring = ring;
     this.random = context.random();
     this.links = new LinkFaults(context, ring);
     this.mean = random.between(BUSIEST, CALMEST);
-    NodeFaults<N> nodes =
+    NodeFaults<M> nodes =
         new NodeFaults<>(context, ring, this::left, allowed.contains(FaultKind.DISK_LOSS));
     this.allowed = Set.copyOf(allowed);
     add(nodes.kinds());
@@ -63,18 +63,17 @@ public final class RandomFaults<N extends NodeUnderTest> {
    * @param use called periodically with a healthy node, so that nodes also detect faults through
    *     traffic
    */
-  public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
+  public void run(Duration duration, Consumer<M> use) {
     end = context.now() + duration.toNanos();
-    ring.faultsBegin();
+
     context.log(
         "fault injection begins, with one fault every " + mean.toMillis() + " ms on average");
     next();
     use(use);
     context.simulation().run(duration);
     links.restore();
-    ring.processes().forEach(process -> context.simulation().drift(process.self().id(), 0));
+    ring.members().forEach(process -> context.simulation().drift(process.self().id(), 0));
     context.log("faults end");
-    ring.faultsEnd();
   }
 
   private Duration left() {
@@ -93,7 +92,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
     }
   }
 
-  private void use(Consumer<SimulatedProcess<N>> use) {
+  private void use(Consumer<M> use) {
     if (USE_INTERVAL.compareTo(left()) < 0) {
       context.after(
           USE_INTERVAL,

@@ -3,17 +3,21 @@ package io.kringle.sim.lifecycle;
 import io.kringle.node.BackupVerifier;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
+import io.kringle.sim.fleet.Traffic;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /** Carries out {@link Procedure#RESTORE} and {@link Procedure#MERGE} as the commands do. */
 record BackupProcedures(
-    LifecycleContext context,
+    RingContext context,
     Fleet fleet,
     OperatorTerminal terminal,
     Operator operator,
@@ -43,8 +47,8 @@ record BackupProcedures(
             : context.random().between(Operator.REPLICAS, MAX_MEMBERS);
     int clients = fleet.all().size() - fleet.members().size();
     for (SimulatedMachine machine : fleet.all()) {
-      fleet.kill(machine, false);
-      if (keepsFiles && !machine.isClient) {
+      machine.kill();
+      if (keepsFiles && !machine.isClient()) {
         fleet.saveFiles(machine);
       }
       fleet.retire(machine);
@@ -70,22 +74,22 @@ record BackupProcedures(
         terminal.insist(
             "the restore to finish",
             node -> node.feature(BackupService.class).finish(plan).thenApply(done -> true));
-    completeAll("the files to be restored", Activity::restoreFiles);
+    traffic.drivers().forEach(Driver::restoreFiles);
     operator.awaitStatus();
     traffic.startApplications();
   }
 
   void merge() {
     Backup backup = backUp();
-    for (Activity activity : traffic.activities()) {
-      activity
+    for (Driver driver : traffic.drivers()) {
+      driver
           .deleteByMistake(context.random().pick(fleet.joined()), backup.beganNanos)
           .ifPresent(prefix -> merge(backup, prefix));
     }
   }
 
   private void merge(Backup backup, String prefix) {
-    terminal.sleep(context.random().between(Duration.ofSeconds(1), MAX_AGE));
+    context.sleep(context.random().between(Duration.ofSeconds(1), MAX_AGE));
     terminal.note("restore --merge-prefix " + prefix);
     for (BackupService.Page page : backup.pages) {
       var unused =
@@ -125,15 +129,11 @@ record BackupProcedures(
         finished.addAll(section);
       }
       next = page.next();
-      terminal.sleep(context.random().between(MIN_TIME, MAX_PAGE_TIME));
+      context.sleep(context.random().between(MIN_TIME, MAX_PAGE_TIME));
     } while (next.isPresent());
     var unused = verifier.finish();
-    completeAll("the files to be backed up", (activity, node) -> activity.backUpFiles(node, began));
-    terminal.sleep(context.random().between(MIN_TIME, MAX_AGE));
+    traffic.drivers().forEach(driver -> driver.backUpFiles(began));
+    context.sleep(context.random().between(MIN_TIME, MAX_AGE));
     return new Backup(began, finished, verifier.plan(context.random().word(), EPOCHS));
-  }
-
-  private void completeAll(String what, BiFunction<Activity, Application, Optional<String>> step) {
-    terminal.complete(what, node -> traffic.pending(activity -> step.apply(activity, node)));
   }
 }

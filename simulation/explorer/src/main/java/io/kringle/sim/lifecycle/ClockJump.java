@@ -6,6 +6,9 @@ import io.kringle.KringleQueue;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,8 +18,7 @@ import java.util.List;
  * Carries out {@link Procedure#CLOCK_JUMP}. A node whose clock has jumped must say so and keep the
  * right time. A schedule must run within its period once all clocks are right.
  */
-record ClockJump(
-    LifecycleContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
+record ClockJump(RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   private static final String NAME = "clock-jump";
   private static final List<Duration> JUMPS =
       List.of(Duration.ofDays(30), Duration.ofDays(-30), Duration.ofHours(1));
@@ -36,12 +38,13 @@ record ClockJump(
     List<SimulatedMachine> victims =
         random.chance(0.5) ? fleet.all() : List.of(random.pick(fleet.all()));
     terminal.note("the clocks of " + victims + " jump by " + jump);
-    victims.forEach(victim -> fleet.ring().skew(victim.number, jump));
-    terminal.sleep(LASTS);
+    context.clocksAreSet();
+    victims.forEach(victim -> fleet.ring().skew(victim.number(), jump));
+    context.sleep(LASTS);
     victims.forEach(this::checkNoticed);
-    victims.forEach(victim -> fleet.ring().skew(victim.number, Duration.ZERO));
+    victims.forEach(victim -> fleet.ring().skew(victim.number(), Duration.ZERO));
     long added = status().added();
-    terminal.sleep(RESUMES);
+    context.sleep(RESUMES);
     if (status().added() == added) {
       context.fail("the schedule is silent although the clocks are right: " + status());
     }

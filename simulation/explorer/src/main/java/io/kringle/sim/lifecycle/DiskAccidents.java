@@ -6,6 +6,9 @@ import io.kringle.Kringle;
 import io.kringle.NodeInfo;
 import io.kringle.RingHealth;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.storage.memory.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +21,7 @@ import java.util.function.Function;
  * name the cause while it lasts, and the ring must recover in time when it is gone.
  */
 record DiskAccidents(
-    LifecycleContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
+    RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final Duration MIN_FULL = Duration.ofSeconds(1);
   private static final Duration MAX_FULL = Duration.ofSeconds(12);
@@ -36,15 +39,15 @@ record DiskAccidents(
     List<SimulatedMachine> victims =
         random.some(fleet.members(), random.between(1, fleet.members().size()));
     terminal.note("the disks of " + victims + " are full");
-    victims.forEach(victim -> fleet.ring().fullDisk(victim.number, true));
+    victims.forEach(victim -> fleet.ring().fullDisk(victim.number(), true));
     within(
         "a failed storage to be reported",
         () ->
             victims.stream().anyMatch(victim -> !is(victim, Health::isLive))
                 && hasFinding(RingHealth::problems, Finding.STORAGE_FAILED));
-    terminal.sleep(random.between(MIN_FULL, MAX_FULL));
+    context.sleep(random.between(MIN_FULL, MAX_FULL));
     terminal.note("the disks have space again");
-    victims.forEach(victim -> fleet.ring().fullDisk(victim.number, false));
+    victims.forEach(victim -> fleet.ring().fullDisk(victim.number(), false));
     within(
         "all nodes to be ready",
         () -> fleet.members().stream().allMatch(member -> is(member, Health::isReady)));
@@ -58,7 +61,7 @@ record DiskAccidents(
     SimulatedMachine victim = context.random().pick(fleet.members());
     Duration commit = context.random().between(MIN_COMMIT, MAX_COMMIT);
     terminal.note("a write of %s takes %d ms".formatted(victim, commit.toMillis()));
-    fleet.ring().slowDisk(victim.number, commit);
+    fleet.ring().slowDisk(victim.number(), commit);
     within(
         victim + " to be reported, and to hand over",
         () -> {
@@ -71,10 +74,10 @@ record DiskAccidents(
       if (!context.isNetworkUnreliable() && leads(victim)) {
         context.fail(victim + " leads again although its disk is slow");
       }
-      terminal.sleep(Duration.ofSeconds(1));
+      context.sleep(Duration.ofSeconds(1));
     }
     terminal.note("the disk is fast again");
-    fleet.ring().slowDisk(victim.number, SimulatedDisk.QUICK);
+    fleet.ring().slowDisk(victim.number(), SimulatedDisk.QUICK);
     within("the warning to end", () -> !hasFinding(RingHealth::warnings, Finding.DISK_SLOW));
     context.faultBegins(Duration.ZERO);
   }
@@ -84,7 +87,7 @@ record DiskAccidents(
     if (fleet.hasDisks()) {
       operator.awaitCalm();
       operator.awaitStatus();
-      context.faultBegins(OperatorTerminal.PATIENCE);
+      context.faultBegins(RingContext.PATIENCE);
       context.count(UnplannedFaults.FAULTS);
     }
     return fleet.hasDisks();

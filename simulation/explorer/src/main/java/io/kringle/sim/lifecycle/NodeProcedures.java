@@ -1,13 +1,15 @@
 package io.kringle.sim.lifecycle;
 
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Carries out the {@linkplain Procedure procedures} in which nodes come and go. */
-record NodeProcedures(
-    SeededRandom random, Fleet fleet, OperatorTerminal terminal, Operator operator) {
+record NodeProcedures(RingContext context, SeededRandom random, Fleet fleet, Operator operator) {
   private static final int MAX_MEMBERS = 6;
   private static final Duration MIN_GAP = Duration.ofMillis(100);
   private static final Duration MAX_GAP = Duration.ofSeconds(20);
@@ -18,7 +20,7 @@ record NodeProcedures(
 
   /** Lets the time pass that a machine needs to start a process. */
   private void pause() {
-    terminal.sleep(random.between(MIN_GAP, MAX_GAP));
+    context.sleep(random.between(MIN_GAP, MAX_GAP));
   }
 
   void rollingRestart() {
@@ -99,7 +101,7 @@ record NodeProcedures(
   void leaveAndReturn() {
     for (SimulatedMachine machine : inRandomOrder()) {
       operator.leave(machine);
-      fleet.erase(machine, true);
+      machine.loseDisk(true);
       pause();
       operator.start(machine);
       operator.awaitReady(machine);

@@ -2,9 +2,14 @@ package io.kringle.sim.lifecycle;
 
 import io.kringle.Kringle;
 import io.kringle.RingHealth;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
+import io.kringle.sim.fleet.Traffic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +32,7 @@ final class Operator {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
   private static final Duration MAX_ABSENCE = Duration.ofSeconds(90);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final SeededRandom random;
   private final Fleet fleet;
   private final OperatorTerminal terminal;
@@ -40,7 +45,7 @@ final class Operator {
   int replicas = REPLICAS;
 
   Operator(
-      LifecycleContext context,
+      RingContext context,
       Fleet fleet,
       OperatorTerminal terminal,
       Traffic traffic,
@@ -84,7 +89,7 @@ final class Operator {
                     .askAny(node -> node.members().list())
                     .flatMap(members -> ifOk(members.health())));
     terminal.note("status says ok");
-    traffic.activities().forEach(Activity::statusIsOk);
+    traffic.drivers().forEach(Driver::statusIsOk);
   }
 
   private Optional<RingHealth> ifOk(RingHealth health) {
@@ -102,7 +107,7 @@ final class Operator {
                     .ask(machine, Kringle::health)
                     .flatMap(
                         health ->
-                            health.isReady() && fleet.hasJoined(machine)
+                            health.isReady() && machine.hasJoined()
                                 ? Optional.of(health)
                                 : terminal.failed(health.problems().toString())));
     terminal.note(machine + " is ready");
@@ -112,7 +117,7 @@ final class Operator {
   /** Waits for a node during an update that has begun at a time, and in which no node fails. */
   void awaitReplacement(SimulatedMachine machine, long updateNanos) {
     awaitReady(machine);
-    traffic.activities().forEach(activity -> activity.replacementIsReady(updateNanos));
+    traffic.drivers().forEach(driver -> driver.replacementIsReady(updateNanos));
   }
 
   /**
@@ -129,7 +134,11 @@ final class Operator {
   void destroy(SimulatedMachine machine) {
     terminal.note("destroy " + machine + " and its disk");
     context.count(DESTROYED);
-    fleet.kill(machine, random.chance(0.5));
+    if (random.chance(0.5)) {
+      machine.vanish();
+    } else {
+      machine.kill();
+    }
     erase(machine);
   }
 
@@ -141,7 +150,7 @@ final class Operator {
     if (others.size() >= replicas && random.chance(0.5)) {
       awaitStatus();
     } else {
-      terminal.sleep(random.between(MIN_ABSENCE, MAX_ABSENCE));
+      context.sleep(random.between(MIN_ABSENCE, MAX_ABSENCE));
     }
     start(machine);
     awaitReady(machine);
@@ -152,7 +161,7 @@ final class Operator {
   void erase(SimulatedMachine machine) {
     boolean keepsId = random.chance(0.5);
     terminal.note("%s has an empty disk and %s id".formatted(machine, keepsId ? "its" : "a new"));
-    fleet.erase(machine, keepsId);
+    machine.loseDisk(keepsId);
   }
 
   SimulatedMachine add() {
@@ -163,17 +172,16 @@ final class Operator {
 
   void start(SimulatedMachine machine) {
     terminal.note("start " + machine);
-    fleet.start(machine);
+    machine.startIfDown();
   }
 
   /** Stops a node as SIGTERM does. */
   void stop(SimulatedMachine machine) {
     terminal.note("stop " + machine);
-    fleet.disable(machine);
     if (!fleet.hasDisks()) {
       fleet.count(machine, false);
     }
-    machine.running().ifPresent(process -> context.onSuccess(process.kringle().stop(), any -> {}));
+    machine.stop();
     terminal.await(machine + " to stop", () -> !machine.isUp());
     if (!fleet.hasDisks()) {
       erase(machine);
@@ -191,7 +199,7 @@ final class Operator {
             () ->
                 terminal.ask(
                     machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true)));
-    fleet.disable(machine);
+    machine.disable();
     terminal.note(machine + " has left");
   }
 

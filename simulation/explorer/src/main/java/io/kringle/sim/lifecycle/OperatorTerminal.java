@@ -3,6 +3,10 @@ package io.kringle.sim.lifecycle;
 import io.kringle.DurationText;
 import io.kringle.Kringle;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +22,9 @@ import java.util.stream.IntStream;
 
 /**
  * Lets the operator run blocking commands while virtual time passes, and keeps their history. Every
- * wait throws {@link Abort} once the run has failed.
+ * wait throws {@link RingContext.Abort} once the run has failed.
  */
 final class OperatorTerminal {
-  /** Longer than any delay in the default settings, the longest of which is {@code keep-place}. */
-  static final Duration PATIENCE = Duration.ofMinutes(8);
 
   private static final int LATEST_STEPS = 16;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -31,25 +33,14 @@ final class OperatorTerminal {
   /** After this time without a step of the operator, little is likely to happen. */
   private static final Duration LULL = Duration.ofSeconds(30);
 
-  private static final Duration PENDING_INTERVAL = Duration.ofSeconds(2);
-
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Fleet fleet;
   private final List<String> history = new ArrayList<>();
   private final List<Integer> headlines = new ArrayList<>();
   private String lastError = "";
   private long lastStepNanos;
 
-  /** Ends the operator's work. */
-  static final class Abort extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    Abort(String reason) {
-      super(reason);
-    }
-  }
-
-  OperatorTerminal(LifecycleContext context, Fleet fleet) {
+  OperatorTerminal(RingContext context, Fleet fleet) {
     this.context = context;
     this.fleet = fleet;
   }
@@ -80,38 +71,23 @@ final class OperatorTerminal {
     return context.now() - lastStepNanos > LULL.toNanos();
   }
 
-  void sleep(Duration time) {
-    var unused = runUntil(() -> false, time);
-  }
-
-  private boolean runUntil(BooleanSupplier condition, Duration limit) {
-    boolean holds =
-        context
-            .simulation()
-            .runUntil(() -> context.violation().isPresent() || condition.getAsBoolean(), limit);
-    if (context.violation().isPresent()) {
-      throw new Abort(context.violation().get());
-    }
-    return holds;
-  }
-
   /** Waits for a condition that is cheap enough to be checked after every event. */
   void await(String what, BooleanSupplier condition) {
-    if (!runUntil(condition, PATIENCE)) {
+    if (!context.runUntil(condition, RingContext.PATIENCE)) {
       throw gaveUp(what);
     }
   }
 
   /** Repeats an attempt until it has a result, and returns at that very moment. */
   <T> T retry(String what, Supplier<Optional<T>> attempt) {
-    long end = context.now() + PATIENCE.toNanos();
+    long end = context.now() + RingContext.PATIENCE.toNanos();
     lastError = "";
     Optional<T> result = attempt.get();
     while (result.isEmpty()) {
       if (context.now() > end) {
         throw gaveUp(lastError.isEmpty() ? what : what + ": " + lastError);
       }
-      sleep(isInLull() ? SLOW_POLL_INTERVAL : POLL_INTERVAL);
+      context.sleep(isInLull() ? SLOW_POLL_INTERVAL : POLL_INTERVAL);
       result = attempt.get();
     }
     return result.get();
@@ -123,27 +99,9 @@ final class OperatorTerminal {
     return Optional.empty();
   }
 
-  private static Abort gaveUp(String what) {
-    return new Abort("waited %s in vain for %s".formatted(DurationText.of(PATIENCE), what));
-  }
-
-  /** Polls the activities through random nodes until nothing is pending; see {@link Activity}. */
-  void complete(String what, Function<Application, List<String>> pending) {
-    var unused =
-        retry(
-            what,
-            () -> {
-              List<Application> nodes = fleet.joined();
-              List<String> open =
-                  nodes.isEmpty()
-                      ? List.of("no node runs")
-                      : pending.apply(context.random().pick(nodes));
-              if (open.isEmpty()) {
-                return Optional.of(true);
-              }
-              sleep(PENDING_INTERVAL);
-              return failed(String.join("; ", open));
-            });
+  private static RingContext.Abort gaveUp(String what) {
+    return new RingContext.Abort(
+        "waited %s in vain for %s".formatted(DurationText.of(RingContext.PATIENCE), what));
   }
 
   /** Runs a command on a node. The result is empty if it fails or the process ends. */
@@ -165,7 +123,8 @@ final class OperatorTerminal {
 
   /** Runs a command on a random member. */
   <T> Optional<T> askAny(Function<Kringle, CompletionStage<T>> command) {
-    List<SimulatedMachine> joined = fleet.members().stream().filter(fleet::hasJoined).toList();
+    List<SimulatedMachine> joined =
+        fleet.members().stream().filter(SimulatedMachine::hasJoined).toList();
     return joined.isEmpty()
         ? failed("no member runs")
         : ask(context.random().pick(joined), command);

@@ -4,7 +4,10 @@ import io.kringle.MemberList;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.RebalancePlanner;
 import io.kringle.ring.placement.RebalancePlanner.Move;
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.FaultKind;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.spi.MoveService;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +15,7 @@ import java.util.Optional;
 
 /** Carries out {@link Procedure#REBALANCE} as {@code kringle rebalance --apply} does. */
 record Rebalancing(
-    LifecycleContext context,
+    RingContext context,
     Fleet fleet,
     OperatorTerminal terminal,
     Operator operator,
@@ -40,10 +43,7 @@ record Rebalancing(
   }
 
   private static boolean hasId(SimulatedMachine machine, Id id) {
-    return machine
-        .process
-        .filter(process -> process.kringle().id().equals(id.toString()))
-        .isPresent();
+    return machine.self().id().equals(id);
   }
 
   /** Repeats the command until the node has its new id, as the guide says for interruptions. */

@@ -2,6 +2,9 @@ package io.kringle.sim.lifecycle;
 
 import io.kringle.Finding;
 import io.kringle.MemberList;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +12,7 @@ import java.util.function.Predicate;
 
 /** Carries out {@link Procedure#CHANGE_REPLICAS}, and checks what {@code status} says meanwhile. */
 record ReplicaChange(
-    LifecycleContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
+    RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   void run() {
     int higher = Operator.REPLICAS + context.random().between(1, 2);
     while (fleet.members().size() < higher) {
@@ -28,7 +31,7 @@ record ReplicaChange(
     for (SimulatedMachine machine : machines) {
       operator.stop(machine);
       terminal.note("set replicas = %d on %s".formatted(replicas, machine));
-      fleet.ring().configure(machine.number, Map.of("replicas", replicas));
+      fleet.ring().configure(machine.number(), Map.of("replicas", replicas));
       operator.start(machine);
       operator.awaitReady(machine);
       boolean isMixed = machine != machines.get(machines.size() - 1);

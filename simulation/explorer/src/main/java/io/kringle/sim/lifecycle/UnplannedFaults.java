@@ -1,11 +1,12 @@
 package io.kringle.sim.lifecycle;
 
-import io.kringle.Kringle;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.storage.memory.SimulatedDisk;
-import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -26,29 +27,27 @@ final class UnplannedFaults {
   private static final double MAX_SHARE_OF_MESSAGES = 0.01;
   private static final double MAX_DRIFT = 0.02;
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final SeededRandom random;
   private final Fleet fleet;
-  private final SimulatedRing<Kringle> ring;
   private final Set<FaultKind> kinds;
   private boolean isAllowed;
   private boolean isActive;
 
-  UnplannedFaults(LifecycleContext context, Fleet fleet, Set<FaultKind> kinds) {
+  UnplannedFaults(RingContext context, Fleet fleet, Set<FaultKind> kinds) {
     this.context = context;
     this.fleet = fleet;
     this.kinds = kinds;
     random = context.random();
-    ring = fleet.ring();
   }
 
   /** Makes the network unreliable, in half of the runs. Nodes fail only after {@link #allow}. */
   void begin() {
     if (random.chance(0.5)) {
       context.networkBecomesUnreliable();
-      ring.lose(share(FaultKind.LOSS));
-      ring.duplicate(share(FaultKind.DUPLICATION));
-      ring.reorder(share(FaultKind.REORDERING));
+      fleet.ring().lose(share(FaultKind.LOSS));
+      fleet.ring().duplicate(share(FaultKind.DUPLICATION));
+      fleet.ring().reorder(share(FaultKind.REORDERING));
     }
     repeat();
   }
@@ -90,12 +89,12 @@ final class UnplannedFaults {
   /** Injects a fault, unless it is not allowed now or another is active. */
   void inject(FaultKind kind, SimulatedMachine victim) {
     // Without a data directory, a crash destroys the member's data.
-    boolean destroys = kind == FaultKind.CRASH && !victim.isClient && !fleet.hasDisks();
+    boolean destroys = kind == FaultKind.CRASH && !victim.isClient() && !fleet.hasDisks();
     if (!isAllowed || isActive || destroys || !has(kind) || !victim.isUp()) {
       return;
     }
     if (kind == FaultKind.DRIFT) {
-      ring.drift(victim.number, random.upTo(2 * MAX_DRIFT) - MAX_DRIFT);
+      fleet.ring().drift(victim.number(), random.upTo(2 * MAX_DRIFT) - MAX_DRIFT);
       return;
     }
     Duration lasts = random.between(SHORTEST, LONGEST);
@@ -104,10 +103,10 @@ final class UnplannedFaults {
     context.faultBegins(lasts);
     isActive = true;
     switch (kind) {
-      case CRASH -> fleet.crash(victim, lasts);
-      case PAUSE -> ring.pause(victim.number, lasts);
-      case SLOW_DISK -> ring.slowDisk(victim.number, SLOW_COMMIT);
-      case PARTITION -> ring.partition(List.of(victim.number), others(victim));
+      case CRASH -> victim.killFor(lasts);
+      case PAUSE -> victim.pause(lasts);
+      case SLOW_DISK -> fleet.ring().slowDisk(victim.number(), SLOW_COMMIT);
+      case PARTITION -> fleet.ring().partition(List.of(victim.number()), others(victim));
       default -> throw new IllegalArgumentException(kind + " is no fault of one node");
     }
     context.after(lasts, () -> end(victim));
@@ -116,13 +115,13 @@ final class UnplannedFaults {
   private List<Integer> others(SimulatedMachine victim) {
     return fleet.all().stream()
         .filter(other -> other != victim)
-        .map(other -> other.number)
+        .map(other -> other.number())
         .toList();
   }
 
   private void end(SimulatedMachine victim) {
-    ring.heal();
-    ring.slowDisk(victim.number, SimulatedDisk.QUICK);
+    fleet.ring().heal();
+    fleet.ring().slowDisk(victim.number(), SimulatedDisk.QUICK);
     isActive = false;
   }
 }

@@ -1,8 +1,8 @@
 package io.kringle.sim.stack;
 
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.faults.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -58,7 +58,7 @@ final class ClientFaults {
       context.log("fault of %s for %d ms: %s".formatted(client, absence.toMillis(), kind));
       switch (kind) {
         case PAUSE -> client.pause(absence);
-        case LEAVE -> client.leave();
+        case LEAVE -> client.stop();
         default -> crash(client);
       }
       context.after(absence, () -> restart(client));

@@ -2,11 +2,11 @@ package io.kringle.sim.stack;
 
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.storage.memory.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
   }
 
   private List<SimulatedProcess<StackNode>> some(int count) {
-    return context.random().some(ring.processes(), count);
+    return context.random().some(ring.members(), count);
   }
 
   private Duration duration() {
@@ -102,7 +102,7 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
    * Skips the fault while nodes leave, because the victim may soon be the last replica of an arc.
    */
   private void rot() {
-    boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
+    boolean isLeft = ring.members().stream().anyMatch(SimulatedProcess::isLeaving);
     for (SimulatedProcess<StackNode> victim : some(1)) {
       if (!isLeft && ring.mayLoseDisk(victim)) {
         victim
@@ -125,7 +125,7 @@ record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
 
   /** Makes all disks fast and empty again. The nodes must repair flipped bits themselves. */
   void restore() {
-    for (SimulatedProcess<StackNode> process : ring.processes()) {
+    for (SimulatedProcess<StackNode> process : ring.members()) {
       process.disk().delay(SimulatedDisk.QUICK);
       process.disk().pressure(WritePressure.NONE);
       process.disk().spaceLevel(SpaceLevel.OK);

@@ -1,11 +1,11 @@
 package io.kringle.sim.stack;
 
 import io.kringle.sim.DirectoryCopy;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
-import io.kringle.sim.faults.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -122,7 +122,7 @@ record DiskRollbackFaults(
   private boolean putBack(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
     if (ring.haveFaultsEnded()
         || !mayForget(victim)
-        || !stack.mayPutBack(victim, copy, ring.processes())) {
+        || !stack.mayPutBack(victim, copy, ring.members())) {
       return false;
     }
     context.log(
@@ -136,7 +136,7 @@ record DiskRollbackFaults(
 
   /** Returns false while nodes leave, because the victim may soon be the last replica of an arc. */
   private boolean mayForget(SimulatedProcess<StackNode> victim) {
-    boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
+    boolean isLeft = ring.members().stream().anyMatch(SimulatedProcess::isLeaving);
     return !isLeft && ring.mayLoseDisk(victim);
   }
 

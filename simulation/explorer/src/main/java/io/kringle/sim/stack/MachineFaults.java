@@ -1,11 +1,11 @@
 package io.kringle.sim.stack;
 
 import io.kringle.ring.Id;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ record MachineFaults(RunContext context, SimulatedCluster<StackNode> ring, Stack
             .formatted(process, duration.toMillis(), network.toMillis()));
     Id self = process.self().id();
     List<Id> others =
-        ring.processes().stream()
+        ring.members().stream()
             .map(other -> other.self().id())
             .filter(other -> !other.equals(self))
             .toList();
@@ -94,7 +94,7 @@ record MachineFaults(RunContext context, SimulatedCluster<StackNode> ring, Stack
 
   /** Crashes all nodes of one zone at once, and restarts them later. */
   private void failZone() {
-    String zone = stack.zoneOf(context.random().pick(ring.processes()).self());
+    String zone = stack.zoneOf(context.random().pick(ring.members()).self());
     Duration outage = context.random().between(Duration.ofSeconds(1), Duration.ofSeconds(60));
     context.log("%s fails for %d ms".formatted(zone, outage.toMillis()));
     for (SimulatedProcess<StackNode> process : ring.up()) {

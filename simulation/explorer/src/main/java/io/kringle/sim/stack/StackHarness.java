@@ -68,7 +68,7 @@ public final class StackHarness {
     int nodes = config.nodes();
     ring.createRing();
     for (int i = 1; i < nodes; i++) {
-      ring.add();
+      ring.grow();
     }
     boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
     return all
@@ -94,7 +94,8 @@ public final class StackHarness {
 
   /** Injects the configured faults, and then starts a {@link SimulatedOperator}. */
   public void injectFaults() {
-    RandomFaults<StackNode> all = new RandomFaults<>(context, ring, config.faults());
+    RandomFaults<SimulatedProcess<StackNode>> all =
+        new RandomFaults<>(context, ring, config.faults());
     int interval = config.get(WorkloadOption.FAULT_INTERVAL);
     if (interval != WorkloadOption.RANDOM) {
       all.setMeanInterval(Duration.ofSeconds(interval));
@@ -104,7 +105,9 @@ public final class StackHarness {
     all.add(new DiskRollbackFaults(context, ring, stack).kinds());
     all.add(new MachineFaults(context, ring, stack).kinds());
     new ClientFaults(context, ring.clients(), config.faults(), config.duration()).begin();
+    ring.faultsBegin();
     all.run(config.duration(), node -> {});
+    ring.faultsEnd();
     disks.restore();
     new SimulatedOperator(context, ring).begin();
   }

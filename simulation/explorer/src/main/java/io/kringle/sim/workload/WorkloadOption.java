@@ -1,6 +1,8 @@
 package io.kringle.sim.workload;
 
 import java.math.BigDecimal;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An integer command-line option of a simulation test.
@@ -39,6 +41,11 @@ public record WorkloadOption(
   public static final WorkloadOption FAULT_INTERVAL =
       new WorkloadOption(
           "--fault-interval", "The mean time between faults in virtual seconds", 1, 3_600, RANDOM);
+
+  /** Returns the options of a ring under random faults, followed by those of its drivers. */
+  public static List<WorkloadOption> ofFaultyRing(WorkloadOption... ofDrivers) {
+    return Stream.concat(Stream.of(NODES, CLIENT_NODES, SECONDS), Stream.of(ofDrivers)).toList();
+  }
 
   /** Creates an option whose value is a plain integer. */
   public WorkloadOption(String name, String description, int min, int max, int defaultValue) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.Faulty;
 import io.kringle.sim.Figure;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;

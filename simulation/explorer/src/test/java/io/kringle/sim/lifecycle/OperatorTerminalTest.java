@@ -3,51 +3,58 @@ package io.kringle.sim.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.workload.RunConfig;
+import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.StackFilter;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class OperatorTerminalTest {
-  private final LifecycleContext context =
-      new LifecycleContext(RunConfig.of(1, Set.of()).newContext());
-  private final Fleet fleet = new Fleet(context, false, false, Map.of(), node -> {});
+  private final RingContext context = RingContext.of(RunConfig.of(1, Set.of()), true, true);
+  private final Fleet fleet = context.fleet();
   private final OperatorTerminal terminal = new OperatorTerminal(context, fleet);
 
   @BeforeEach
   void awaitNode() {
+    fleet.found(SimulatedRing.builder(), StackFilter.NONE, new Fleet.Listener() {});
     terminal.await("a node", () -> !fleet.joined().isEmpty());
   }
 
   @Test
   void pollingEndsAsSoonAsNothingIsPending() {
-    Queue<List<String>> pending =
-        new ArrayDeque<>(List.of(List.of("a", "b"), List.of("b"), List.of(), List.of("not asked")));
+    Queue<Optional<String>> pending =
+        new ArrayDeque<>(
+            List.of(
+                Optional.of("a"), Optional.of("b"), Optional.empty(), Optional.of("not asked")));
 
-    terminal.complete("all data", node -> pending.remove());
+    context.complete(node -> pending.remove());
 
-    assertThat(pending).containsExactly(List.of("not asked"));
+    assertThat(pending).containsExactly(Optional.of("not asked"));
   }
 
   @Test
   void workThatStaysPendingEndsTheRunWithItsDescription() {
     long start = context.now();
 
-    assertThatThrownBy(() -> terminal.complete("all data", node -> List.of("a", "b")))
-        .isInstanceOf(OperatorTerminal.Abort.class)
-        .hasMessageEndingWith("in vain for all data: a; b");
-    assertThat(Duration.ofNanos(context.now() - start)).isGreaterThan(OperatorTerminal.PATIENCE);
+    assertThatThrownBy(() -> context.complete(node -> Optional.of("a")))
+        .isInstanceOf(RingContext.Abort.class)
+        .hasMessageEndingWith("to recover: a");
+    assertThat(Duration.ofNanos(context.now() - start))
+        .isGreaterThanOrEqualTo(RingContext.PATIENCE);
   }
 
   @Test
   void aConditionThatNeverHoldsEndsTheRun() {
     assertThatThrownBy(() -> terminal.await("a miracle", () -> false))
-        .isInstanceOf(OperatorTerminal.Abort.class)
+        .isInstanceOf(RingContext.Abort.class)
         .hasMessageEndingWith("in vain for a miracle");
   }
 
@@ -55,8 +62,8 @@ final class OperatorTerminalTest {
   void aViolationEndsAWait() {
     context.after(Duration.ofSeconds(1), () -> context.fail("a record is lost"));
 
-    assertThatThrownBy(() -> terminal.sleep(Duration.ofMinutes(1)))
-        .isInstanceOf(OperatorTerminal.Abort.class)
+    assertThatThrownBy(() -> context.sleep(Duration.ofMinutes(1)))
+        .isInstanceOf(RingContext.Abort.class)
         .hasMessage("a record is lost");
   }
 }

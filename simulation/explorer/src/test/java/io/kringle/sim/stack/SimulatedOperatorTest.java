@@ -30,7 +30,7 @@ final class SimulatedOperatorTest {
   @Test
   void arcsThatDependOnAnOldCopyAreRecovered() {
     assertThat(exploration.grow()).isEmpty();
-    List<SimulatedProcess<StackNode>> nodes = exploration.ring().processes();
+    List<SimulatedProcess<StackNode>> nodes = exploration.ring().members();
     SimulatedProcess<StackNode> restored = nodes.get(1);
     DirectoryCopy copy = restored.copyWithout(10, restored.runningNode().arcs());
     simulation.run(Duration.ofSeconds(15));

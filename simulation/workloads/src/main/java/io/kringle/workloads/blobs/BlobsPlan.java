@@ -1,8 +1,8 @@
 package io.kringle.workloads.blobs;
 
 import io.kringle.blobs.protocol.swarm.SwarmConfig;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.kringle.workloads.caches;
 
 import io.kringle.CacheOptions;
 import io.kringle.KringleCache;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,8 @@ final class LoaderChecker {
   /** Allows for a lost request too. */
   private static final long TAKEOVER_NANOS = KringleCache.TAKEOVER_DELAY.plusSeconds(7).toNanos();
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Stability stability;
-  private final OpenCalls calls;
 
   /** The calls for one key whose loads hang: the one that loads, and the one that waits. */
   private @Nullable Hanging holder;
@@ -52,10 +51,9 @@ final class LoaderChecker {
     }
   }
 
-  LoaderChecker(LifecycleContext context, Stability stability, OpenCalls calls) {
+  LoaderChecker(RingContext context, Stability stability) {
     this.context = context;
     this.stability = stability;
-    this.calls = calls;
   }
 
   private static KringleCache<String> cache(Application node) {
@@ -71,7 +69,7 @@ final class LoaderChecker {
         new Stampede("stampede " + ++stampedes, context.now(), mayReload, new ArrayList<>());
     for (Application node : nodes) {
       for (int caller = 0; caller < callers; caller++) {
-        calls.follow(
+        context.follow(
             node,
             "a load",
             cache(node).getAsync(stampede.key(), missed -> load(node, stampede)),

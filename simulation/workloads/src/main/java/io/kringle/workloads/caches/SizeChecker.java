@@ -10,8 +10,8 @@ import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,14 +37,13 @@ final class SizeChecker {
   private static final List<Arc> SHARDS =
       CacheLayout.SHARDS.stream().map(SizeChecker::around).toList();
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Stability stability;
   private final long budget;
   private final Map<String, Long> maxima;
   private long dueNanos;
 
-  SizeChecker(
-      LifecycleContext context, Stability stability, long budget, Map<String, Long> maxima) {
+  SizeChecker(RingContext context, Stability stability, long budget, Map<String, Long> maxima) {
     this.context = context;
     this.stability = stability;
     this.budget = budget;
@@ -65,7 +64,7 @@ final class SizeChecker {
     for (Application member : stability.members()) {
       Optional<Id> id = Optional.of(Id.ofHex(member.kringle().id()));
       List<Arc> led =
-          member.arcs().stream()
+          member.machine().arcs().stream()
               .filter(arc -> arc.leader().equals(id))
               .map(ArcStatus::arc)
               .toList();
@@ -104,8 +103,13 @@ final class SizeChecker {
   private Map<String, CacheItem.Usage> read(Application member, Arc shard, boolean isComplete) {
     Map<String, CacheItem.Usage> counted = new TreeMap<>();
     Map<String, CacheItem.Usage> recorded = new TreeMap<>();
-    for (ArcStorage.StoredRecord row : member.storage().scan(shard, Optional.empty(), PAGE_BYTES)) {
+    for (ArcStorage.StoredRecord row :
+        member.machine().storage().scan(shard, Optional.empty(), PAGE_BYTES)) {
       String key = StorageKeys.keyOnCollection(row.key()).orElse("");
+      if (RecordChecksum.open(context.codec(), row.record()).isEmpty()) {
+        // The shard has a flipped bit, and waits for its repair.
+        return new TreeMap<>();
+      }
       if (key.startsWith(CacheLayout.ENTRIES)) {
         long bytes = CacheLayout.entryBytes(key, ((CacheItem.Entry) item(row)).value());
         counted.merge(

@@ -2,8 +2,8 @@ package io.kringle.workloads.caches;
 
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,12 +12,12 @@ import java.util.List;
  * arc has been healthy with the same leader and members. Some promises hold only in such a ring.
  */
 final class Stability {
-  private final LifecycleContext context;
+  private final RingContext context;
   private final List<Application> nodes = new ArrayList<>();
   private List<Object> layout = List.of();
   private long changedNanos;
 
-  Stability(LifecycleContext context) {
+  Stability(RingContext context) {
     this.context = context;
   }
 
@@ -38,7 +38,7 @@ final class Stability {
     List<Object> present = new ArrayList<>(running());
     boolean isHealthy = true;
     for (Application member : members()) {
-      for (ArcStatus arc : member.arcs()) {
+      for (ArcStatus arc : member.machine().arcs()) {
         present.add(List.of(arc.arc(), arc.generation(), arc.term(), arc.leader(), arc.members()));
         isHealthy &=
             arc.health().state() != ArcHealth.State.UNAVAILABLE && arc.learners().isEmpty();

@@ -1,7 +1,7 @@
 package io.kringle.workloads.caches;
 
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ final class ValueChecker {
   /** The clock of an arc stops while its majority is down, and a crash sets it back. */
   private static final long MAX_CLOCK_LOSS_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Stability stability;
   private final String cache;
   private final Duration ttl;
@@ -53,7 +53,7 @@ final class ValueChecker {
 
   private record Write(String what, Application node, long beganNanos, long endedNanos) {}
 
-  ValueChecker(LifecycleContext context, Stability stability, String cache, Duration ttl) {
+  ValueChecker(RingContext context, Stability stability, String cache, Duration ttl) {
     this.context = context;
     this.stability = stability;
     this.cache = cache;

@@ -3,7 +3,7 @@ package io.kringle.workloads.entities;
 import io.kringle.DurableEntity;
 import io.kringle.EntityEffect;
 import io.kringle.EntityType;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * A durable entity that lists all that has happened to it: the id of each command, and the negated
  * id when the message or the timer of that command arrives.
  */
-record Journals(LifecycleContext context) {
+record Journals(RingContext context) {
   static final EntityType<Command, Tail> TYPE = EntityType.of("journal", Command.class, Tail.class);
   static final Journal EMPTY = new Journal(0, List.of());
 

@@ -1,10 +1,10 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.ring.Id;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.testkit.SimulatedNetwork;
@@ -71,7 +71,7 @@ final class HolderFaults {
   }
 
   private void forEachLink(SimulatedProcess<StackNode> holder, BiConsumer<Id, Id> action) {
-    for (SimulatedProcess<StackNode> other : ring.processes()) {
+    for (SimulatedProcess<StackNode> other : ring.members()) {
       if (!other.equals(holder)) {
         action.accept(holder.self().id(), other.self().id());
         action.accept(other.self().id(), holder.self().id());

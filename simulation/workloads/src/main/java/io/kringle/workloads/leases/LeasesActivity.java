@@ -4,9 +4,9 @@ import io.kringle.Lease;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.sim.UsedShards;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,15 +18,17 @@ import java.util.stream.Stream;
  * Competes for leases in a lifecycle simulation. No lease may have two holders, its tokens must
  * rise even across a restore, and it must be available at the end.
  */
-public final class LeasesActivity implements Activity {
+public final class LeasesActivity implements Driver {
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration MIN_HOLD = Duration.ofSeconds(1);
   private static final Duration MAX_HOLD = Duration.ofSeconds(40);
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(LeaseChecker.GRANTS, LeasesActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final LeaseChecker checker;
   private final List<String> names;
   private final Set<String> ungranted;
@@ -48,7 +50,7 @@ public final class LeasesActivity implements Activity {
     }
   }
 
-  private LeasesActivity(LifecycleContext context) {
+  private LeasesActivity(RingContext context) {
     this.context = context;
     checker = new LeaseChecker(context, false);
     UsedShards shards = UsedShards.draw(context, "leases", LeaseFields.SHARDS);
@@ -88,7 +90,16 @@ public final class LeasesActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     List.copyOf(ungranted)
         .forEach(name -> acquire(node, name, MIN_HOLD, () -> ungranted.remove(name)));
     return ungranted.stream().findFirst().map(name -> "the lease " + name + " cannot be acquired");

@@ -107,7 +107,7 @@ public final class LeasesRun {
   }
 
   private Optional<String> absent() {
-    return ring.processes().stream()
+    return ring.members().stream()
         .filter(process -> !process.isAwake())
         .findFirst()
         .map(process -> process + " is down or paused");

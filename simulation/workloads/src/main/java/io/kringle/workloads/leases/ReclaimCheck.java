@@ -127,7 +127,7 @@ final class ReclaimCheck {
       }
     }
     for (int i = 1; i <= 3; i++) {
-      context.after(JOIN_INTERVAL.multipliedBy(i), ring::add);
+      context.after(JOIN_INTERVAL.multipliedBy(i), ring::grow);
     }
     context.simulation().runUntil(() -> grantedAt.size() == names.size(), MAX_WAIT);
     for (String name : names) {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /**
  * Checks the deliveries to a simulated consumer group. Its members must acknowledge every message
  * published after the first member was confirmed. A message is redelivered only if its
- * acknowledgement did not arrive. {@linkplain io.kringle.sim.faults.FaultKind#POISON Poison}
- * messages, and no others, must be dead-lettered once.
+ * acknowledgement did not arrive. {@linkplain io.kringle.sim.FaultKind#POISON Poison} messages, and
+ * no others, must be dead-lettered once.
  */
 final class ConsumerGroupChecker {
   private final TopicsChecker checker;

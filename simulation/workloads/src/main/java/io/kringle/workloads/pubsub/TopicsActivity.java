@@ -9,10 +9,11 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,15 +24,17 @@ import java.util.Set;
  * subscriber that moves from node to node, a consumer group with a member on every node, and a
  * reader of the whole topic at the end.
  */
-public final class TopicsActivity implements Activity {
+public final class TopicsActivity implements Driver {
   private static final String TOPIC = "events";
   private static final SubscribeOptions FROM_OLDEST =
       SubscribeOptions.DEFAULT.from(new Start.Oldest());
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER =
       new Provider(TopicsChecker.PUBLISHED, TopicsActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final TopicsChecker checker;
   private final Reader durable;
   private final Reader auditor;
@@ -39,7 +42,7 @@ public final class TopicsActivity implements Activity {
   private final List<Acknowledged> expected;
   private final Set<Application> groupMembers = new HashSet<>();
 
-  private TopicsActivity(LifecycleContext context) {
+  private TopicsActivity(RingContext context) {
     this.context = context;
     checker = new TopicsChecker(context);
     durable = new Reader("the durable subscriber", FROM_OLDEST.durable("archive"));
@@ -85,7 +88,16 @@ public final class TopicsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     consume(node);
     auditor.ensureSubscribed(node);
     return expected.stream().flatMap(messages -> messages.pending().stream()).findFirst();

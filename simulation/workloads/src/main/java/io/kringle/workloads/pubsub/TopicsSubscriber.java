@@ -89,7 +89,7 @@ final class TopicsSubscriber {
     boolean isOnClient = !clients.isEmpty() && number / 2 % 2 == 0;
     return isOnClient
         ? clients.get(number / 3 % clients.size())
-        : ring.processes().get(number % ring.founded());
+        : ring.members().get(number % ring.founded());
   }
 
   private void subscribe(SimulatedProcess<StackNode> at) {

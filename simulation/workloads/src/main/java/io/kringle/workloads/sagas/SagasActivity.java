@@ -10,10 +10,10 @@ import io.kringle.SagaStatus;
 import io.kringle.common.Bytes;
 import io.kringle.sagas.protocol.ActionInput;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,15 +25,17 @@ import java.util.Set;
  * Runs sagas in a lifecycle simulation. Their second step asks for a later retry, so that some are
  * always unfinished, and the last step of some fails. Every acknowledged saga must end.
  */
-public final class SagasActivity implements Activity {
+public final class SagasActivity implements Driver {
   private static final Figure FIGURE = Figure.total("sagas", "acknowledged sagas");
   private static final String NAME = "trip";
   private static final int WORKERS = 2;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(FIGURE, SagasActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final SagaChecker checker;
   private final Acknowledged sagas;
   private final Set<Application> workers = new HashSet<>();
@@ -45,7 +47,7 @@ public final class SagasActivity implements Activity {
    */
   private int lastRestored;
 
-  private SagasActivity(LifecycleContext context) {
+  private SagasActivity(RingContext context) {
     this.context = context;
     checker = new SagaChecker(context);
     sagas = new Acknowledged(context, "sagas have not ended");
@@ -124,7 +126,16 @@ public final class SagasActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     ensureWorkers(node);
     sagas.unconfirmed().forEach(id -> context.onSuccess(saga(node).find(id), it -> found(id, it)));
     return sagas.pending();

@@ -6,10 +6,11 @@ import io.kringle.StoreWrite;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,21 +24,23 @@ import java.util.stream.IntStream;
  * must find the same total, even in a ring that was restored from a backup taken during transfers.
  * Each transfer also writes a receipt, which must exist at the end if it was acknowledged.
  */
-public final class BankActivity implements Activity {
+public final class BankActivity implements Driver {
   private static final Figure FIGURE = Figure.total("transfers", "acknowledged transfers");
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 8).mapToObj(i -> "account/" + i).toList();
   private static final int MAX_AMOUNT = 1_000;
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(FIGURE, BankActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Acknowledged receipts;
   private final boolean isOpen;
   private int transfers;
   private boolean isAudited;
 
-  private BankActivity(LifecycleContext context) {
+  private BankActivity(RingContext context) {
     this.context = context;
     receipts = new Acknowledged(context, "transfers have no receipt");
     isOpen = context.mayNeedCuts();
@@ -104,7 +107,16 @@ public final class BankActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     KringleStore store = node.kringle().store();
     receipts.unconfirmed().forEach(key -> context.onSuccess(store.get(key), this::found));
     if (isAudited) {

@@ -4,10 +4,10 @@ import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.testkit.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.Set;
  * checks a few registers for linearizability, and checks that the versions of one key only rise,
  * even across a restore.
  */
-public final class StoreActivity implements Activity {
+public final class StoreActivity implements Driver {
   private static final Figure FIGURE = Figure.total("records", "acknowledged records");
   private static final String KEPT = "kept/";
   private static final String STAMP = "stamp";
@@ -29,9 +29,11 @@ public final class StoreActivity implements Activity {
   private static final int MISTAKES = 5;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(FIGURE, StoreActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Acknowledged records;
 
   /** The keys whose values were seen to have expired. A merge must not delete their next values. */
@@ -45,7 +47,7 @@ public final class StoreActivity implements Activity {
   /** Part of the names of the registers, because a restore takes them back in time. */
   private int restores;
 
-  private StoreActivity(LifecycleContext context) {
+  private StoreActivity(RingContext context) {
     this.context = context;
     records = new Acknowledged(context, "records cannot be read");
     expired = new Acknowledged(context, "records have expired");
@@ -169,7 +171,16 @@ public final class StoreActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     KringleStore store = node.kringle().store();
     records.unconfirmed().forEach(key -> context.onSuccess(store.get(key), this::found));
     read(store, register());

@@ -4,10 +4,10 @@ import io.kringle.CallOptions;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,21 +17,23 @@ import java.util.Optional;
  * Calls a deduplicated service in a lifecycle simulation. Each response is unique, and a repeated
  * request must get the response that its first caller got.
  */
-public final class CallsActivity implements Activity {
+public final class CallsActivity implements Driver {
   private static final Figure FIGURE = Figure.total("calls", "deduplicated calls with a response");
   private static final Duration WINDOW = Duration.ofDays(1);
   private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(5));
   private static final int KEYS = 64;
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(FIGURE, CallsActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final Acknowledged requests;
   private final Map<String, String> responses = new HashMap<>();
   private int sent;
   private int handled;
 
-  private CallsActivity(LifecycleContext context) {
+  private CallsActivity(RingContext context) {
     this.context = context;
     requests = new Acknowledged(context, "responses of calls cannot be repeated");
   }
@@ -72,7 +74,16 @@ public final class CallsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     for (String request : requests.unconfirmed()) {
       context.onSuccess(call(node, request), response -> repeated(request, response));
     }

@@ -5,9 +5,9 @@ import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  * Uses two queues in a lifecycle simulation. Every node works on one of them. The other gets its
  * worker only at the end, so that its tasks wait through all procedures.
  */
-public final class TasksActivity implements Activity {
+public final class TasksActivity implements Driver {
   private static final Figure FIGURE = Figure.total("tasks", "acknowledged tasks");
   private static final String BUSY = "busy";
   private static final String PARKED = "parked";
@@ -30,15 +30,17 @@ public final class TasksActivity implements Activity {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
   private static final Duration MAX_WORK = Duration.ofSeconds(3);
 
+  private static final Duration INTERVAL = Duration.ofMillis(300);
+
   public static final Provider PROVIDER = new Provider(FIGURE, TasksActivity::new);
 
-  private final LifecycleContext context;
+  private final RingContext context;
   private final TaskChecker checker;
   private final Set<String> parked = new HashSet<>();
   private final Set<Application> unparking = new HashSet<>();
   private long attempts;
 
-  private TasksActivity(LifecycleContext context) {
+  private TasksActivity(RingContext context) {
     this.context = context;
     checker = new TaskChecker(context);
   }
@@ -105,7 +107,16 @@ public final class TasksActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     if (unparking.add(node)) {
       work(node, PARKED);
     }

@@ -2,6 +2,7 @@ package io.kringle.sim.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.workloads.store.StoreActivity;
@@ -29,7 +30,7 @@ final class DiskAccidentsTest {
   }
 
   private static RunResult run(long seed) {
-    RunConfig config = RunConfig.of(seed, Set.of()).with(LifecycleRun.PROCEDURES, 1);
-    return new LifecycleRun(config, List.of(StoreActivity.PROVIDER)).run();
+    RunConfig config = RunConfig.of(seed, Set.of()).with(Procedures.COUNT, 1);
+    return Run.withProcedures(List.of(StoreActivity.PROVIDER)).run(config);
   }
 }

@@ -2,13 +2,18 @@ package io.kringle.sim.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.Figure;
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.Volume;
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.sim.workload.Workload;
 import io.kringle.testkit.TestSize;
 import io.kringle.workloads.Workloads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The documented procedures lose nothing, and the simulation would notice if they did. */
 final class LifecycleWorkloadTest {
-  private final Workload workload = LifecycleRun.workload(Workloads.ACTIVITIES);
+  private final Run workload = Run.withProcedures(Workloads.DRIVERS);
 
   private static RunConfig only(Procedure procedure) {
     return only(procedure, 0);
@@ -27,7 +32,7 @@ final class LifecycleWorkloadTest {
   private static RunConfig only(Procedure procedure, int round) {
     List<Procedure> all = List.of(Procedure.values());
     return RunConfig.of(all.indexOf(procedure) + (long) round * all.size(), FaultKind.parse("all"))
-        .with(LifecycleRun.PROCEDURES, 1);
+        .with(Procedures.COUNT, 1);
   }
 
   @Test
@@ -35,7 +40,7 @@ final class LifecycleWorkloadTest {
     RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE));
 
     assertThat(result.violation()).isEmpty();
-    assertThat(Workloads.ACTIVITIES)
+    assertThat(Workloads.DRIVERS)
         .allSatisfy(each -> assertThat(result.measurements().count(each.figure())).isPositive());
   }
 
@@ -64,10 +69,9 @@ final class LifecycleWorkloadTest {
 
   @Test
   void detectsLossOfUnreplicatedData() {
-    Activity.Provider careless =
-        new Activity.Provider(Figure.total("files", "files"), SingleCopy::new);
+    Driver.Provider careless = new Driver.Provider(Figure.total("files", "files"), SingleCopy::new);
 
-    RunResult result = new LifecycleRun(only(Procedure.REPLACE_DISKS), List.of(careless)).run();
+    RunResult result = Run.withProcedures(List.of(careless)).run(only(Procedure.REPLACE_DISKS));
 
     assertThat(result.violation().orElseThrow())
         .startsWith("the file is lost")
@@ -75,11 +79,11 @@ final class LifecycleWorkloadTest {
   }
 
   /** Keeps a file on the first node only. */
-  private static final class SingleCopy implements Activity {
-    private final LifecycleContext context;
+  private static final class SingleCopy implements Driver {
+    private final RingContext context;
     private Optional<Volume> place = Optional.empty();
 
-    SingleCopy(LifecycleContext context) {
+    SingleCopy(RingContext context) {
       this.context = context;
     }
 
@@ -95,9 +99,12 @@ final class LifecycleWorkloadTest {
     public void ringDestroyed(long backupNanos) {}
 
     @Override
-    public Optional<String> audit(Application node) {
-      return Optional.empty();
+    public Duration interval() {
+      return Duration.ofSeconds(1);
     }
+
+    @Override
+    public void audit() {}
 
     @Override
     public void check() {

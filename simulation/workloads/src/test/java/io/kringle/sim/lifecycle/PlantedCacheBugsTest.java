@@ -3,8 +3,9 @@ package io.kringle.sim.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
-import io.kringle.workloads.caches.CachesActivity;
+import io.kringle.workloads.caches.CachesDriver;
 import io.kringle.workloads.store.StoreActivity;
 import java.util.List;
 import java.util.Optional;
@@ -29,12 +30,12 @@ final class PlantedCacheBugsTest {
               + (long) i * Procedure.values().length;
       RunConfig config =
           RunConfig.of(seed, Set.of())
-              .with(LifecycleRun.PROCEDURES, 1)
-              .with(LifecycleRun.NODES, Operator.REPLICAS)
+              .with(Procedures.COUNT, 1)
+              .with(Procedures.NODES, Operator.REPLICAS)
               .with(bug.filter());
       found =
-          new LifecycleRun(config, List.of(CachesActivity.PROVIDER, StoreActivity.PROVIDER))
-              .run()
+          Run.withProcedures(List.of(CachesDriver.PROVIDER, StoreActivity.PROVIDER))
+              .run(config)
               .violation();
     }
 

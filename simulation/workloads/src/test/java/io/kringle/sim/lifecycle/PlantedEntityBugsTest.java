@@ -19,9 +19,10 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.workloads.entities.EntitiesActivity;
+import io.kringle.workloads.entities.EntitiesDriver;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -91,7 +92,7 @@ final class PlantedEntityBugsTest {
     return LongStream.iterate(procedures.indexOf(Procedure.MERGE), seed -> seed + procedures.size())
         .limit(10)
         .mapToObj(seed -> run(seed, bug))
-        .filter(result -> result.measurements().count(EntitiesActivity.PROVIDER.figure()) > 0)
+        .filter(result -> result.measurements().count(EntitiesDriver.PROVIDER.figure()) > 0)
         .findFirst()
         .orElseThrow()
         .violation();
@@ -100,10 +101,10 @@ final class PlantedEntityBugsTest {
   private static RunResult run(long seed, UnaryOperator<Write> bug) {
     RunConfig config =
         RunConfig.of(seed, Set.of())
-            .with(LifecycleRun.PROCEDURES, 1)
-            .with(LifecycleRun.NODES, Operator.REPLICAS)
+            .with(Procedures.COUNT, 1)
+            .with(Procedures.NODES, Operator.REPLICAS)
             .with(new DoubtfulWrites(bug));
-    return new LifecycleRun(config, List.of(EntitiesActivity.PROVIDER)).run();
+    return Run.withProcedures(List.of(EntitiesDriver.PROVIDER)).run(config);
   }
 
   /**

@@ -2,7 +2,7 @@ package io.kringle.workloads.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;

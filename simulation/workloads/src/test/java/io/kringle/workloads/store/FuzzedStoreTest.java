@@ -1,6 +1,6 @@
 package io.kringle.workloads.store;
 
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.workloads.DistortedMessages;

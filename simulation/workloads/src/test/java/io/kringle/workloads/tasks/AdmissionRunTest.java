@@ -2,7 +2,7 @@ package io.kringle.workloads.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.FaultKind;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

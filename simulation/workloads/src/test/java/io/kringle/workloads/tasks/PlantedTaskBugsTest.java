@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.EnumSet;

@@ -2,8 +2,8 @@ package io.kringle.workloads.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.FaultKind;
 import io.kringle.sim.Measurements;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;

@@ -4,9 +4,9 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleMap;
 import io.kringle.sim.Figure;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.testkit.history.Linearizability;
 import io.kringle.testkit.history.Operation;
 import io.kringle.workloads.entities.JournalChecker.Sent;
@@ -25,11 +25,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Sends bursts of commands to durable {@link Journals} in a lifecycle simulation. Accounts transfer
- * money and start timers. Registers are only appended to and read, and must be linearizable, with
- * their size as the version.
+ * Sends bursts of commands to durable {@link Journals} in a simulation. Accounts transfer money and
+ * start timers. Registers are only appended to and read, and must be linearizable, with their size
+ * as the version.
  */
-public final class EntitiesActivity implements Activity {
+public final class EntitiesDriver implements Driver {
   private static final Figure FIGURE = Figure.total("commands", "acknowledged entity commands");
   private static final int ACCOUNTS = 5;
   private static final int REGISTERS = 2;
@@ -41,9 +41,14 @@ public final class EntitiesActivity implements Activity {
   /** The share of a delay that passes even on the fastest clock. */
   private static final double DRIFT = 0.975;
 
-  public static final Provider PROVIDER = new Provider(FIGURE, EntitiesActivity::new);
+  /** The same under random faults, whose clocks drift more. */
+  private static final double FAULTY_DRIFT = 0.95;
 
-  private final LifecycleContext context;
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  public static final Provider PROVIDER = new Provider(FIGURE, EntitiesDriver::new);
+
+  private final RingContext context;
   private final JournalChecker checker = new JournalChecker();
   private final List<Operation> history = new ArrayList<>();
   private final Set<String> keys = new TreeSet<>();
@@ -54,7 +59,7 @@ public final class EntitiesActivity implements Activity {
   /** Part of the names of the registers, because a restore takes them back in time. */
   private int restores;
 
-  private EntitiesActivity(LifecycleContext context) {
+  private EntitiesDriver(RingContext context) {
     this.context = context;
     isOpen = context.mayNeedCuts();
   }
@@ -116,7 +121,10 @@ public final class EntitiesActivity implements Activity {
     Sent sent = checker.add(key, bursts);
     sent.hasSequel = true;
     int millis = context.random().between(0, MAX_DELAY_MILLIS);
-    long earliest = context.now() + Duration.ofMillis((long) (DRIFT * millis)).toNanos();
+    long earliest =
+        context.now()
+            + Duration.ofMillis((long) ((context.hasOperator() ? DRIFT : FAULTY_DRIFT) * millis))
+                .toNanos();
     Journals.Fire fire = new Journals.Fire(sent.id, earliest);
     track(sent, ask(node, key, new Journals.Schedule(sent.id, millis, fire)));
   }
@@ -191,7 +199,16 @@ public final class EntitiesActivity implements Activity {
 
   /** Reads through the store, so that only their alarms can wake the entities. */
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     KringleMap<Journal> states = node.kringle().store().map(Journals.TYPE.mapName(), Journal.class);
     for (String key : keys) {
       context.onSuccess(states.get(key), state -> audited.put(key, state.orElse(Journals.EMPTY)));

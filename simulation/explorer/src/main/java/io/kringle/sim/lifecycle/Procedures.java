@@ -1,30 +1,38 @@
 package io.kringle.sim.lifecycle;
 
+import io.kringle.Kringle;
 import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.Traffic;
 import io.kringle.sim.workload.RunConfig;
-import io.kringle.sim.workload.RunResult;
-import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.SimulatedRingBuilder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
-/**
- * Runs one seed: installs a ring, carries out some procedures under traffic and faults, and then
- * audits all data.
- */
-public final class LifecycleRun {
-  static final WorkloadOption NODES =
+/** Installs a ring, and carries out some procedures of an operator under traffic and faults. */
+public final class Procedures {
+  /** The initial size of the ring. */
+  public static final WorkloadOption NODES =
       new WorkloadOption(
           "--nodes", "The initial number of members", Operator.REPLICAS, 12, WorkloadOption.RANDOM);
-  static final WorkloadOption PROCEDURES =
+
+  /** The length of a run. */
+  public static final WorkloadOption COUNT =
       new WorkloadOption("--procedures", "The number of procedures per run", 1, 20, 3);
+
   static final Figure COMPLETED = Figure.total("procedures", "procedures that were completed");
 
+  /** The figures of the operator and the faults. */
+  public static final List<Figure> FIGURES =
+      List.of(COMPLETED, Operator.DESTROYED, UnplannedFaults.FAULTS);
+
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LULL_INTERVAL = Duration.ofSeconds(10);
   private static final int CLIENTS = 2;
   private static final double HAS_DISKS = 0.6;
 
@@ -33,11 +41,11 @@ public final class LifecycleRun {
 
   private static final Duration WARM_UP = Duration.ofSeconds(20);
 
-  /** Longer than any operation of an activity takes. */
+  /** Longer than any operation of a driver takes. */
   private static final Duration COOL_DOWN = Duration.ofSeconds(15);
 
   private final RunConfig config;
-  private final LifecycleContext context;
+  private final RingContext context;
   private final SeededRandom random;
   private final Fleet fleet;
   private final OperatorTerminal terminal;
@@ -45,65 +53,33 @@ public final class LifecycleRun {
   private final UnplannedFaults faults;
   private final Operator operator;
 
-  LifecycleRun(RunConfig config, List<Activity.Provider> providers) {
-    this.config = config;
-    context = new LifecycleContext(config.newContext());
+  /** Creates the operator of a ring that is not founded yet. */
+  public Procedures(RingContext context, Traffic traffic) {
+    this.context = context;
+    this.traffic = traffic;
+    config = context.config();
     random = context.random();
-    List<Activity> activities =
-        providers.stream().map(each -> each.factory().apply(context)).toList();
-    Map<String, Object> settings = new TreeMap<>();
-    activities.forEach(activity -> settings.putAll(activity.settings()));
-    fleet =
-        new Fleet(
-            context,
-            random.chance(HAS_DISKS),
-            hasSeedName(),
-            settings,
-            node -> activities.forEach(activity -> activity.install(node)));
+    fleet = context.fleet();
     terminal = new OperatorTerminal(context, fleet);
-    traffic = new Traffic(context, fleet, terminal, activities);
     faults = new UnplannedFaults(context, fleet, config.faults());
     operator = new Operator(context, fleet, terminal, traffic, faults);
   }
 
-  /** Returns the workload that checks these activities; see {@link Activity}. */
-  public static Workload workload(List<Activity.Provider> providers) {
-    List<Figure> figures =
-        new ArrayList<>(List.of(COMPLETED, Operator.DESTROYED, UnplannedFaults.FAULTS));
-    providers.forEach(provider -> figures.add(provider.figure()));
-    figures.add(Figure.MESSAGES);
-    return new Workload(
-        "lifecycle",
-        "Run all features while an operator restarts, replaces, scales, rebalances, backs up and"
-            + " restores the ring, and waits only for readiness and status. Check that nothing"
-            + " acknowledged is lost, that there is one ring, that no lease has two holders, that"
-            + " no version is issued twice, and that any one node can be lost whenever status says"
-            + " ok. Of the faults, it injects crash, disk-loss, pause, drift, loss, duplication,"
-            + " reordering, partition and slow-disk.",
-        List.of(NODES, PROCEDURES),
-        figures,
-        config -> new LifecycleRun(config, providers).run());
+  /** Returns the procedures so far and the latest steps, one per line. */
+  public String summary() {
+    return terminal.summary();
   }
 
-  RunResult run() {
-    context.check(this::execute);
-    return RunResult.of(context).withDetails(terminal.summary());
-  }
-
-  private Optional<String> execute() {
-    try {
-      begin();
-      List<Procedure> all = List.of(Procedure.values());
-      // Consecutive seeds begin with each procedure in turn.
-      perform(all.get(Math.floorMod(config.seed(), all.size())));
-      for (int i = 1; i < config.get(PROCEDURES); i++) {
-        perform(random.pick(all));
-      }
-      end();
-      return context.violation();
-    } catch (OperatorTerminal.Abort abort) {
-      return Optional.of(String.valueOf(abort.getMessage()));
+  /** Blocks until the procedures are over, and the ring is healthy and idle. */
+  public void run() {
+    begin();
+    List<Procedure> all = List.of(Procedure.values());
+    // Consecutive seeds begin with each procedure in turn.
+    perform(all.get(Math.floorMod(config.seed(), all.size())));
+    for (int i = 1; i < config.get(COUNT); i++) {
+      perform(random.pick(all));
     }
+    end();
   }
 
   /** Every third seed runs the nodes as pods behind one name. */
@@ -112,23 +88,29 @@ public final class LifecycleRun {
   }
 
   private void begin() {
+    SimulatedRingBuilder<Kringle> builder = SimulatedRing.builder();
+    if (!random.chance(HAS_DISKS)) {
+      fleet.dropDisks();
+    }
     if (hasSeedName()) {
+      builder.withSeedName();
       terminal.headline("the nodes have one unreliable seed name, and new addresses at each start");
     }
     terminal.headline("the nodes have " + (fleet.hasDisks() ? "" : "no ") + "data directories");
-    traffic.begin();
+    traffic.setInterval(() -> terminal.isInLull() ? LULL_INTERVAL : INTERVAL);
+    traffic.begin(builder, Optional.empty());
     int nodes = config.get(NODES);
     operator.install(nodes == WorkloadOption.RANDOM ? random.pick(SIZES) : nodes, CLIENTS);
     traffic.startApplications();
     faults.begin();
-    terminal.sleep(WARM_UP);
+    context.sleep(WARM_UP);
   }
 
   private void perform(Procedure procedure) {
     operator.endCalm();
     operator.awaitOk();
     terminal.headline(procedure.title());
-    NodeProcedures nodes = new NodeProcedures(random, fleet, terminal, operator);
+    NodeProcedures nodes = new NodeProcedures(context, random, fleet, operator);
     BackupProcedures backups = new BackupProcedures(context, fleet, terminal, operator, traffic);
     Runnable steps =
         switch (procedure) {
@@ -152,25 +134,15 @@ public final class LifecycleRun {
     context.count(COMPLETED);
   }
 
-  private void closeRing() {
-    try {
-      fleet.ring().close();
-    } catch (AssertionError broken) {
-      context.fail(String.valueOf(broken.getMessage()));
-    }
-  }
-
   private void end() {
     operator.awaitCalm();
-    terminal.sleep(COOL_DOWN);
+    context.sleep(COOL_DOWN);
+    context.faultsEnd();
     traffic.calmDown();
-    terminal.sleep(COOL_DOWN);
-    terminal.headline("audit");
-    terminal.complete("all data", node -> traffic.pending(activity -> activity.audit(node)));
+    context.sleep(COOL_DOWN);
     operator.awaitStatus();
     fleet.all().forEach(operator::awaitReady);
     terminal.await("the members to form one ring", fleet.ring()::isWhole);
-    traffic.activities().forEach(Activity::check);
-    closeRing();
+    terminal.headline("audit");
   }
 }

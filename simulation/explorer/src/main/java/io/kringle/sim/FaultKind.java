@@ -1,4 +1,4 @@
-package io.kringle.sim.faults;
+package io.kringle.sim;
 
 import java.util.EnumSet;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.kringle.sim.lifecycle;
+package io.kringle.sim.fleet;
 
+import io.kringle.sim.RunContext;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,13 +10,13 @@ import java.util.Set;
 
 /** The names of the data that the ring has acknowledged, and must have at the end of a run. */
 public final class Acknowledged {
-  private final LifecycleContext context;
+  private final RunContext context;
   private final String what;
   private final Map<String, Long> sinceNanos = new LinkedHashMap<>();
   private final Set<String> confirmed = new LinkedHashSet<>();
 
   /** Creates an empty set. {@code what} completes "3 of 40 acknowledged ...". */
-  public Acknowledged(LifecycleContext context, String what) {
+  public Acknowledged(RunContext context, String what) {
     this.context = context;
     this.what = what;
   }

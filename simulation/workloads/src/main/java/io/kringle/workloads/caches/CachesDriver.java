@@ -7,9 +7,9 @@ import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.sim.Figure;
 import io.kringle.sim.UsedShards;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,10 +21,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Reads, loads, writes and invalidates cache entries in a lifecycle simulation, with a budget so
- * small that most writes evict. The audits of the other activities notice if other data is evicted.
+ * Reads, loads, writes and invalidates cache entries in a simulation, with a budget so small that
+ * most writes evict. The audits of the other drivers notice if other data is evicted.
  */
-public final class CachesActivity implements Activity {
+public final class CachesDriver implements Driver {
   private static final Figure FIGURE = Figure.total("cached", "checked values from caches");
   private static final long BUDGET = 16_000;
   private static final long MAX_BYTES = 4_000;
@@ -36,12 +36,13 @@ public final class CachesActivity implements Activity {
   private static final CacheOptions OPTIONS =
       CacheOptions.DEFAULT.withLoadTimeout(Duration.ofSeconds(10));
 
-  public static final Provider PROVIDER = new Provider(FIGURE, CachesActivity::new);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
 
-  private final LifecycleContext context;
+  public static final Provider PROVIDER = new Provider(FIGURE, CachesDriver::new);
+
+  private final RingContext context;
   private final Stability stability;
   private final UsedShards shards;
-  private final OpenCalls calls;
   private final LoaderChecker loaders;
   private final SizeChecker sizes;
   private final List<Subject> subjects;
@@ -52,12 +53,12 @@ public final class CachesActivity implements Activity {
   private record Handle(
       Application node, Subject subject, KringleCache<String> cache, Duration staleness) {}
 
-  private CachesActivity(LifecycleContext context) {
+  private CachesDriver(RingContext context) {
     this.context = context;
     stability = new Stability(context);
     shards = UsedShards.draw(context, "caches", CacheKey.SHARDS);
-    calls = new OpenCalls(context);
-    loaders = new LoaderChecker(context, stability, calls);
+
+    loaders = new LoaderChecker(context, stability);
     sizes = new SizeChecker(context, stability, BUDGET, Map.of("bounded", MAX_BYTES));
     subjects =
         List.of(
@@ -149,16 +150,17 @@ public final class CachesActivity implements Activity {
           context.count(FIGURE);
         };
     switch (context.random().between(0, 9)) {
-      case 0, 1 -> calls.follow(node, "a read", cache.get(key), hit -> hit.ifPresent(returned));
+      case 0, 1 -> context.follow(node, "a read", cache.get(key), hit -> hit.ifPresent(returned));
       case 2, 3, 4, 5 ->
-          calls.follow(node, "a load", cache.getAsync(key, missed -> load(handle, key)), returned);
+          context.follow(
+              node, "a load", cache.getAsync(key, missed -> load(handle, key)), returned);
       case 6 -> put(handle, key);
       default -> {
         // A clear is rare, because it sends a request to each shard.
         if (context.random().chance(0.01)) {
-          calls.follow(node, "a clear", cache.clear(), count -> checker.cleared(node, began));
+          context.follow(node, "a clear", cache.clear(), count -> checker.cleared(node, began));
         } else {
-          calls.follow(
+          context.follow(
               node,
               "an invalidation",
               cache.invalidate(key),
@@ -195,7 +197,7 @@ public final class CachesActivity implements Activity {
     ValueChecker.Origin origin = checker.putBegins(key);
     long began = context.now();
     boolean ifAbsent = context.random().chance(0.3);
-    calls.follow(
+    context.follow(
         handle.node(),
         "a put",
         ifAbsent
@@ -223,7 +225,6 @@ public final class CachesActivity implements Activity {
     stability.observe();
     sizes.check();
     loaders.check();
-    var unused = calls.check();
   }
 
   @Override
@@ -232,7 +233,11 @@ public final class CachesActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
-    return calls.check();
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() { // A cache promises to keep nothing.
   }
 }

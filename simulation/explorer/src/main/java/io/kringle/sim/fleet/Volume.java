@@ -1,4 +1,4 @@
-package io.kringle.sim.lifecycle;
+package io.kringle.sim.fleet;
 
 /**
  * Identifies one data directory. A feature that keeps files there maps volumes to their content.

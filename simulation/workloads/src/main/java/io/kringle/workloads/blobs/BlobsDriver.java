@@ -10,11 +10,11 @@ import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.sim.Figure;
 import io.kringle.sim.UsedShards;
-import io.kringle.sim.lifecycle.Acknowledged;
-import io.kringle.sim.lifecycle.Activity;
-import io.kringle.sim.lifecycle.Application;
-import io.kringle.sim.lifecycle.LifecycleContext;
-import io.kringle.sim.lifecycle.Volume;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.Volume;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,12 +29,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Stores and deletes blobs in a lifecycle simulation, and looks at the nodes' disks. A put must
- * make the copies that it promises, a blob must always have a copy, and it must have two whenever
- * {@code status} says ok. An update that waits only for readiness must find all copies before each
- * stop. The content of a blob follows from its name.
+ * Stores and deletes blobs in a simulation, and looks at the nodes' disks. A put must make the
+ * copies that it promises, a blob must always have a copy, and it must have two whenever {@code
+ * status} says ok. An update that waits only for readiness must find all copies before each stop.
+ * The content of a blob follows from its name.
  */
-public final class BlobsActivity implements Activity {
+public final class BlobsDriver implements Driver {
   private static final Figure FIGURE = Figure.total("blobs", "acknowledged blobs");
   private static final int COPIES = 3;
   private static final Duration TRANSFER_TIME = Duration.ofMillis(200);
@@ -44,9 +44,11 @@ public final class BlobsActivity implements Activity {
 
   private static final int MAX_BLOBS = 12;
 
-  public static final Provider PROVIDER = new Provider(FIGURE, BlobsActivity::new);
+  private static final Duration INTERVAL = Duration.ofMillis(300);
 
-  private final LifecycleContext context;
+  public static final Provider PROVIDER = new Provider(FIGURE, BlobsDriver::new);
+
+  private final RingContext context;
   private final Acknowledged blobs;
   private final UsedShards shards;
   private final Map<String, BlobId> ids = new HashMap<>();
@@ -65,7 +67,7 @@ public final class BlobsActivity implements Activity {
   private boolean isRestoring;
   private int puts;
 
-  private BlobsActivity(LifecycleContext context) {
+  private BlobsDriver(RingContext context) {
     this.context = context;
     blobs = new Acknowledged(context, "blobs cannot be read");
     shards = UsedShards.draw(context, "blobs", Shards.COUNT);
@@ -126,7 +128,7 @@ public final class BlobsActivity implements Activity {
   /** The copies on erased disks count, because they may have been erased during the put. */
   private void stored(String name, BlobInfo info, long beganNanos, boolean namesCopies) {
     long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
-    int members = context.fewestMembersSince(beganNanos);
+    int members = context.fleet().fewestMembersSince(beganNanos);
     // A put reports the copies of its publication, and a holder may leave before the name is set.
     long made = disks.values().stream().filter(disk -> disk.hadDurable(id(name))).count();
     int all = Math.min(COPIES, members);
@@ -149,6 +151,15 @@ public final class BlobsActivity implements Activity {
     return blobs.all().stream()
         .filter(name -> !isRestoring && copies(disk -> disk.has(id(name))) < copies)
         .findFirst();
+  }
+
+  /** A put that is in progress may be acknowledged with the copies that it has made so far. */
+  @Override
+  public boolean mayLose(Volume files) {
+    Disk doomed = disks.getOrDefault(files, new Disk());
+    return ids.values().stream()
+        .filter(doomed::has)
+        .allMatch(id -> copies(disk -> disk.hasDurable(id)) > 2);
   }
 
   @Override
@@ -179,7 +190,11 @@ public final class BlobsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> backUpFiles(Application node, long backupNanos) {
+  public void backUpFiles(long backupNanos) {
+    context.complete(node -> unsaved(node, backupNanos));
+  }
+
+  private Optional<String> unsaved(Application node, long backupNanos) {
     List<String> missing =
         blobs.before(backupNanos).stream()
             .filter(name -> !saved.containsKey(id(name).hex()))
@@ -213,7 +228,11 @@ public final class BlobsActivity implements Activity {
 
   /** Deletes the blobs that the catalog lists without saved content, as the guide says. */
   @Override
-  public Optional<String> restoreFiles(Application node) {
+  public void restoreFiles() {
+    context.complete(this::unrestored);
+  }
+
+  private Optional<String> unrestored(Application node) {
     KringleBlobs api = node.kringle().blobs();
     if (unrestored.isEmpty()) {
       context.onSuccess(api.list("", KringleBlobs.MAX_PAGE_SIZE), this::listed);
@@ -239,7 +258,16 @@ public final class BlobsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> audit(Application node) {
+  public Duration interval() {
+    return INTERVAL;
+  }
+
+  @Override
+  public void audit() {
+    context.complete(this::unaudited);
+  }
+
+  private Optional<String> unaudited(Application node) {
     blobs.unconfirmed().forEach(name -> read(node, name, () -> blobs.confirm(name)));
     return blobs.pending();
   }

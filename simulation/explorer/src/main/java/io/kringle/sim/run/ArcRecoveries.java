@@ -1,0 +1,64 @@
+package io.kringle.sim.run;
+
+import io.kringle.Kringle;
+import io.kringle.RecoveryConsent;
+import io.kringle.replication.UnavailableArc;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * Simulates an administrator who forces key ranges back into service after they have lost most of
+ * their replicas. The administrator runs {@code arc recover} after the faults, wherever a node's
+ * health asks for it. Any other arc without a leader fails the run. The checks for lost writes
+ * still apply.
+ */
+final class ArcRecoveries {
+  /** Longer than a member needs to return after the faults, and shorter than the time to heal. */
+  private static final Duration DELAY = Duration.ofSeconds(30);
+
+  /** Longer than a recovery takes, so that two never run at the same time. */
+  private static final Duration COMMAND_INTERVAL = Duration.ofSeconds(3);
+
+  private final RingContext context;
+  private int issued;
+
+  ArcRecoveries(RingContext context) {
+    this.context = context;
+  }
+
+  void begin() {
+    context.after(DELAY, () -> context.every(COMMAND_INTERVAL, this::poll));
+  }
+
+  /** Visits the nodes that report a blocked arc in turn; all but the best replica refuse. */
+  private void poll() {
+    List<Runnable> commands = new ArrayList<>();
+    for (SimulatedMachine member : context.fleet().awake()) {
+      for (UnavailableArc arc : member.stack().replication().unavailableArcs()) {
+        if (arc.isBlocked() && arc.duration().compareTo(DELAY) >= 0) {
+          commands.add(() -> recover(member, arc));
+        }
+      }
+    }
+    if (!commands.isEmpty()) {
+      commands.get(issued++ % commands.size()).run();
+    }
+  }
+
+  private void recover(SimulatedMachine member, UnavailableArc arc) {
+    Kringle node = member.running().orElseThrow().kringle();
+    context.onSuccess(
+        node.recover(HexFormat.of().toHexDigits(arc.number()), RecoveryConsent.LOSE_WRITES),
+        result -> {
+          if (result.recovered()) {
+            context.log(
+                "the simulated operator recovers the key range %s, which lost its majority, from the replica on %s"
+                    .formatted(arc.arc(), member));
+          }
+        });
+  }
+}
