@@ -18,8 +18,7 @@ import io.kringle.workloads.pubsub.TopicsRun;
 import io.kringle.workloads.sagas.SagasActivity;
 import io.kringle.workloads.sagas.SagasRun;
 import io.kringle.workloads.store.BankActivity;
-import io.kringle.workloads.store.StoreActivity;
-import io.kringle.workloads.store.StoreRun;
+import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsActivity;
 import io.kringle.workloads.tasks.TasksActivity;
 import io.kringle.workloads.tasks.TasksRun;
@@ -37,7 +36,7 @@ public final class Workloads {
           CallsActivity.PROVIDER,
           LeasesActivity.PROVIDER,
           TopicsActivity.PROVIDER,
-          StoreActivity.PROVIDER,
+          StoreDriver.PROVIDER,
           SagasActivity.PROVIDER,
           TasksActivity.PROVIDER,
           BankActivity.PROVIDER,
@@ -95,7 +94,7 @@ public final class Workloads {
           LIFECYCLE,
           SagasRun.WORKLOAD,
           TasksRun.WORKLOAD,
-          StoreRun.WORKLOAD,
+          StoreDriver.WORKLOAD,
           TopicsRun.WORKLOAD,
           TransactionsRun.WORKLOAD);
 

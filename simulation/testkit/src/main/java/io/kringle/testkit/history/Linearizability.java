@@ -156,7 +156,7 @@ public final class Linearizability {
       if (outcome instanceof Written written) {
         return written.version() - 1;
       }
-      if (outcome instanceof Incremented incremented) {
+      if (outcome instanceof Incremented incremented && incremented.version() > 0) {
         return incremented.version() - 1;
       }
       return outcome instanceof Read read && read.version() > 0 ? read.version() : Long.MAX_VALUE;

@@ -42,7 +42,7 @@ public final class ObservedValues {
     if (operation.outcome() instanceof Read read && read.version() > 0) {
       return seen(operation, read.version(), read.value());
     }
-    if (operation.outcome() instanceof Incremented sum) {
+    if (operation.outcome() instanceof Incremented sum && sum.version() > 0) {
       return seen(operation, sum.version(), Optional.of(Long.toString(sum.value())));
     }
     return operation.outcome() instanceof Written written && operation.call() instanceof Write write

@@ -110,7 +110,10 @@ public record Operation(
   /** The write took effect, and created this version. */
   public record Written(long version) implements Outcome {}
 
-  /** The increment took effect, and created this version with this value. */
+  /**
+   * The increment took effect, and created this version with this value. The version is 0 if the
+   * client has not seen it.
+   */
   public record Incremented(long version, long value) implements Outcome {}
 
   /** The condition did not hold, and nothing was written. */

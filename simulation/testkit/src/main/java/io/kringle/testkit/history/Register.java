@@ -82,9 +82,8 @@ record Register(
     Optional<String> written = Optional.of(Long.toString(sum));
     Optional<String> newExpiry = value.isPresent() ? expiry : increment.label();
     if (outcome instanceof Incremented seen) {
-      return seen.value() == sum
-          ? changed(new Written(seen.version()), written, newExpiry)
-          : Optional.empty();
+      Outcome effect = seen.version() > 0 ? new Written(seen.version()) : new Unknown();
+      return seen.value() == sum ? changed(effect, written, newExpiry) : Optional.empty();
     }
     return changed(outcome, written, newExpiry);
   }

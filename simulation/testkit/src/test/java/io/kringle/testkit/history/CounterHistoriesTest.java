@@ -44,6 +44,15 @@ class CounterHistoriesTest {
   }
 
   @Test
+  void anIncrementWithoutAVersionStillCountsOnce() {
+    add(new Increment(5), new Incremented(0, 5));
+
+    assertThat(mayFollow(new Increment(1), new Incremented(0, 6))).isTrue();
+    assertThat(mayFollow(new Increment(1), new Incremented(0, 7))).as("doubled").isFalse();
+    assertThat(mayFollow(new Increment(1), new Incremented(0, 1))).as("lost").isFalse();
+  }
+
+  @Test
   void aDoubledOrLostIncrementIsRejected() {
     add(new Increment(5), new Incremented(1, 5));
     assertThat(mayFollow(new Increment(1), new Incremented(2, 6))).isTrue();

@@ -1,17 +1,14 @@
 package io.kringle.workloads.store;
 
+import io.kringle.KringleFuture;
+import io.kringle.KringleStore;
+import io.kringle.StoreEntry;
 import io.kringle.Update;
+import io.kringle.UpdateResult;
 import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
-import io.kringle.replication.WriteOutcome;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.store.protocol.KeyValues;
-import io.kringle.store.protocol.Store;
-import io.kringle.store.protocol.UpdateOptions;
-import io.kringle.store.runtime.StoreLayer;
+import io.kringle.sim.fleet.Application;
 import io.kringle.testkit.history.Operation.Always;
 import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
@@ -24,6 +21,7 @@ import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.SetExpiry;
@@ -34,20 +32,20 @@ import io.kringle.workloads.store.StoreHistory.Answer;
 import io.kringle.workloads.store.StoreHistory.Observation;
 import io.kringle.workloads.store.StoreHistory.Request;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Issues and records the single-key operations of one simulated client. Each written value is
  * unique, and shows whether it has a time to live.
  */
 final class StoreCalls {
-  private static final UpdateOptions UPDATE = UpdateOptions.DEFAULT.withAttempts(5);
-
   /** The minimum rate of a clock relative to real time. */
   private static final double SLOWEST_CLOCK = 0.9;
 
@@ -72,108 +70,148 @@ final class StoreCalls {
   }
 
   private String newValue() {
-    return "%d of client %d".formatted(values++, client);
+    return values++ + " of client " + client;
   }
 
-  private static Store store(SimulatedProcess<StackNode> at) {
-    return at.runningNode().layer(StoreLayer.class).store();
+  private static KringleStore store(Application at) {
+    return at.kringle().store();
   }
 
-  Request get(SimulatedProcess<StackNode> at, String key) {
-    Request request = request(at, key, new Get());
-    store(at).get(key, result -> complete(request, key, new Get(), result.map(this::read)));
-    return request;
+  Request get(Application at, String key) {
+    return read(at, key, new Get(), store(at).get(key), this::remember);
   }
 
-  Request getStale(SimulatedProcess<StackNode> at, String key) {
-    Request request = request(at, key, new GetStale());
-    store(at)
-        .getStale(
-            key, result -> complete(request, key, new GetStale(), result.map(StoreCalls::seen)));
-    return request;
+  Request getStale(Application at, String key) {
+    return read(at, key, new GetStale(), store(at).getStale(key), StoreCalls::seen);
   }
 
-  private Request request(SimulatedProcess<StackNode> at, String key, Call call) {
-    return history.begin(client, at, List.of(new Observation(key, call, new Unknown())));
+  private Request read(
+      Application at,
+      String key,
+      Call call,
+      KringleFuture<StoreEntry> result,
+      Function<StoreEntry, Read> meaning) {
+    return history
+        .begin(client, at, List.of(new Observation(key, call, new Unknown())))
+        .follow(
+            result,
+            entry -> Answer.OK,
+            entry -> List.of(new Observation(key, call, meaning.apply(entry))),
+            failure -> List.of(new Observation(key, call, new Failed())));
   }
 
-  private static void complete(Request request, String key, Call call, Result<Read> result) {
-    request.complete(
-        result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
-        List.of(
-            new Observation(
-                key, call, result.<Outcome>fold(read -> read, failure -> new Failed()))));
-  }
-
-  private Read read(KeyValues.Entry entry) {
+  private Read remember(StoreEntry entry) {
     versions.put(entry.key(), entry.version());
     return seen(entry);
   }
 
-  private static Read seen(KeyValues.Entry entry) {
-    return new Read(entry.version(), entry.value().map(Bytes::toUtf8));
+  private static Read seen(StoreEntry entry) {
+    return new Read(entry.version(), entry.text());
   }
 
-  Request put(SimulatedProcess<StackNode> at, String key, Condition condition) {
-    return write(at, key, new Write(Optional.of(newValue()), condition), Optional.empty());
+  Request put(Application at, String key, Condition condition) {
+    return put(at, key, newValue(), condition, Optional.empty());
   }
 
-  Request put(SimulatedProcess<StackNode> at, String key, Duration timeToLive) {
-    String value = newValue() + LIMITED + timeToLive.toMillis() + " ms";
-    return write(at, key, new Write(Optional.of(value), new Always()), Optional.of(timeToLive));
-  }
-
-  Request delete(SimulatedProcess<StackNode> at, String key, Condition condition) {
-    return write(at, key, new Write(Optional.empty(), condition), Optional.empty());
-  }
-
-  private Request write(
-      SimulatedProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
-    Optional<Bytes> value = write.value().map(Bytes::utf8);
-    return send(
+  Request put(Application at, String key, Duration timeToLive) {
+    return put(
         at,
-        write,
-        new io.kringle.replication.Write(key, wire(write.condition()), value, timeToLive));
+        key,
+        newValue() + LIMITED + timeToLive.toMillis() + " ms",
+        new Always(),
+        Optional.of(timeToLive));
   }
 
-  Request increment(SimulatedProcess<StackNode> at, String key, long delta) {
-    return send(at, new Increment(delta), io.kringle.replication.Write.increment(key, delta));
-  }
-
-  Request increment(SimulatedProcess<StackNode> at, String key, long delta, Duration timeToLive) {
-    return send(
+  private Request put(
+      Application at,
+      String key,
+      String value,
+      Condition condition,
+      Optional<Duration> timeToLive) {
+    WriteCondition sent =
+        condition instanceof IfVersion known
+            ? WriteCondition.version(known.version())
+            : condition instanceof IfAbsent ? WriteCondition.ABSENT : WriteCondition.NONE;
+    return write(
         at,
+        key,
+        new Write(Optional.of(value), condition),
+        timeToLive,
+        store(at).put(key, Bytes.utf8(value).array(), sent, timeToLive),
+        StoreCalls::outcome);
+  }
+
+  /** A delete of an absent key writes nothing, and so counts as a read. */
+  Request delete(Application at, String key) {
+    Write delete = new Write(Optional.empty(), new Always());
+    return history
+        .begin(client, at, List.of(new Observation(key, delete, new Unknown())))
+        .follow(
+            store(at).delete(key),
+            result -> Answer.OK,
+            result ->
+                List.of(
+                    result.written()
+                        ? new Observation(key, delete, outcome(result))
+                        : new Observation(key, new Get(), new Nothing())),
+            failure -> List.of(new Observation(key, delete, failure)));
+  }
+
+  Request delete(Application at, String key, long version) {
+    return write(
+        at,
+        key,
+        new Write(Optional.empty(), new IfVersion(version)),
+        Optional.empty(),
+        store(at).deleteIfVersion(key, version),
+        StoreCalls::outcome);
+  }
+
+  Request increment(Application at, String key, long delta) {
+    return write(
+        at,
+        key,
+        new Increment(delta),
+        Optional.empty(),
+        store(at).increment(key, delta),
+        sum -> new Incremented(0, sum));
+  }
+
+  Request increment(Application at, String key, long delta, Duration timeToLive) {
+    return write(
+        at,
+        key,
         new Increment(delta, Optional.of(newValue())),
-        io.kringle.replication.Write.increment(key, delta, Optional.of(timeToLive)));
+        Optional.of(timeToLive),
+        store(at).increment(key, delta, timeToLive),
+        sum -> new Incremented(0, sum));
   }
 
-  Request setExpiry(SimulatedProcess<StackNode> at, String key, Optional<Duration> timeToLive) {
-    return send(
+  Request setExpiry(Application at, String key, Optional<Duration> timeToLive) {
+    return write(
         at,
+        key,
         new SetExpiry(newValue()),
-        io.kringle.replication.Write.expiry(key, WriteCondition.NONE, timeToLive));
+        timeToLive,
+        store(at).setExpiry(key, WriteCondition.NONE, timeToLive),
+        StoreCalls::outcome);
   }
 
-  private Request send(
-      SimulatedProcess<StackNode> at, Call call, io.kringle.replication.Write write) {
-    String key = write.key();
-    Request request =
-        history.begin(client, at, notes(key, call, new Unknown(), write.timeToLive()));
-    Consumer<Result<WriteOutcome>> done =
-        result ->
-            request.complete(
-                result.fold(StoreCalls::answer, StoreCalls::answer),
-                notes(
-                    key,
-                    call,
-                    result.fold(StoreCalls::outcome, StoreCalls::outcome),
-                    write.timeToLive()));
-    if (write.value().isEmpty() && write.edit().isEmpty()) {
-      store(at).delete(key, write.condition(), done);
-    } else {
-      store(at).put(write, done);
-    }
-    return request;
+  private <T> Request write(
+      Application at,
+      String key,
+      Call call,
+      Optional<Duration> timeToLive,
+      KringleFuture<T> result,
+      Function<T, Outcome> meaning) {
+    Function<Outcome, List<Observation>> notes = outcome -> notes(key, call, outcome, timeToLive);
+    return history
+        .begin(client, at, notes.apply(new Unknown()))
+        .follow(
+            result,
+            meaning.andThen(outcome -> outcome instanceof Conflict ? Answer.CONFLICT : Answer.OK),
+            meaning.andThen(notes),
+            notes);
   }
 
   /** Returns the observations of a write, including the later expiry of its value. */
@@ -197,98 +235,68 @@ final class StoreCalls {
     return call instanceof SetExpiry set ? set.label() : ((Write) call).value().orElseThrow();
   }
 
-  private static WriteCondition wire(Condition condition) {
-    if (condition instanceof IfVersion at) {
-      return WriteCondition.version(at.version());
-    }
-    return condition instanceof IfAbsent ? WriteCondition.ABSENT : WriteCondition.NONE;
+  private static Outcome outcome(WriteResult result) {
+    return result.written() ? new Written(result.version()) : new Conflict();
   }
 
-  private static Answer answer(WriteOutcome outcome) {
-    return outcome(outcome) instanceof Conflict ? Answer.CONFLICT : Answer.OK;
-  }
-
-  private static Outcome outcome(WriteOutcome outcome) {
-    if (outcome instanceof WriteOutcome.Incremented sum) {
-      return new Incremented(sum.version(), sum.value());
-    }
-    return outcome instanceof WriteOutcome.Written written
-        ? new Written(written.version())
-        : new Conflict();
-  }
-
-  private static Answer answer(Failure failure) {
-    return switch (failure.kind()) {
-      case OUTCOME_UNKNOWN -> Answer.UNKNOWN;
-      case RETRIES_EXHAUSTED -> Answer.CONFLICT;
-      default -> Answer.UNAVAILABLE;
-    };
-  }
-
-  private static Outcome outcome(Failure failure) {
-    return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN ? new Unknown() : new Failed();
-  }
-
-  Request update(SimulatedProcess<StackNode> at, String key) {
-    return new Updating(key, true).begin(at, () -> {});
+  Request update(Application at, String key) {
+    return update(at, key, () -> {});
   }
 
   /**
    * Starts updates that queue up at one node. Those that write nothing would expose a stale value,
    * and one of them arrives while the queue is already running.
    */
-  Request updateConcurrently(SimulatedProcess<StackNode> at, String key) {
-    new Updating(key, true).begin(at, () -> new Updating(key, false).begin(at, () -> {}));
-    new Updating(key, false).begin(at, () -> {});
+  Request updateConcurrently(Application at, String key) {
+    update(at, key, () -> inspect(at, key));
+    inspect(at, key);
     return update(at, key);
   }
 
+  private void inspect(Application at, String key) {
+    read(
+        at,
+        key,
+        new Get(),
+        store(at).update(key, current -> Update.none()).thenApply(UpdateResult::entry),
+        this::remember);
+  }
+
   /**
-   * Records an update as a read of the resolver's input, followed by a conditional write of its
-   * output. All attempts but the last ended in a conflict.
+   * Records an update as a read of its function's last input, and a write on the condition that the
+   * key still has that value. The API shows no version of the input, but a present value has the
+   * one before that of the result.
    */
-  private final class Updating {
-    private final String key;
-    private final boolean writes;
-    private final List<Observation> noticed = new ArrayList<>();
-    private Optional<Write> latest = Optional.empty();
-
-    Updating(String key, boolean writes) {
-      this.key = key;
-      this.writes = writes;
-    }
-
-    Request begin(SimulatedProcess<StackNode> at, Runnable then) {
-      String value = newValue();
-      Request request =
-          request(at, key, writes ? new Write(Optional.of(value), new Always()) : new Get());
-      store(at)
-          .update(
-              key,
-              entry -> resolve(entry, value),
-              UPDATE,
-              result -> {
-                complete(request, result);
-                then.run();
-              });
-      return request;
-    }
-
-    private Update<Bytes> resolve(KeyValues.Entry current, String value) {
-      latest.ifPresent(write -> noticed.add(new Observation(key, write, new Conflict())));
-      noticed.add(new Observation(key, new Get(), read(current)));
-      if (!writes) {
-        return Update.none();
-      }
-      latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
-      return Update.set(Bytes.utf8(value)).withoutExpiry();
-    }
-
-    private void complete(Request request, Result<KeyValues.Updated> result) {
-      Outcome outcome =
-          result.fold(updated -> new Written(updated.entry().version()), StoreCalls::outcome);
-      latest.ifPresent(write -> noticed.add(new Observation(key, write, outcome)));
-      request.complete(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
-    }
+  private Request update(Application at, String key, Runnable then) {
+    Optional<String> value = Optional.of(newValue());
+    Deque<Optional<String>> inputs = new ArrayDeque<>();
+    KringleFuture<UpdateResult<StoreEntry>> call =
+        store(at)
+            .updateText(
+                key,
+                current -> {
+                  inputs.add(current);
+                  return Update.set(value.orElseThrow()).withoutExpiry();
+                });
+    Function<Outcome, List<Observation>> unconditional =
+        outcome -> List.of(new Observation(key, new Write(value, new Always()), outcome));
+    Function<UpdateResult<StoreEntry>, List<Observation>> conditional =
+        result -> {
+          long version = remember(result.entry()).version();
+          return inputs.getLast().isEmpty()
+              ? List.of(
+                  new Observation(key, new Write(value, new IfAbsent()), new Written(version)))
+              : List.of(
+                  new Observation(key, new Get(), new Read(version - 1, inputs.getLast())),
+                  new Observation(
+                      key, new Write(value, new IfVersion(version - 1)), new Written(version)));
+        };
+    return history
+        .begin(client, at, unconditional.apply(new Unknown()))
+        .follow(
+            call.whenComplete((result, failure) -> then.run()),
+            result -> Answer.OK,
+            conditional,
+            unconditional);
   }
 }

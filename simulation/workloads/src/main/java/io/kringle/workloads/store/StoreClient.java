@@ -1,9 +1,7 @@
 package io.kringle.workloads.store;
 
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.testkit.history.Operation.Always;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
@@ -18,71 +16,46 @@ import java.util.Optional;
  * healthy node.
  */
 final class StoreClient {
-  /** The key of the clients that increment. Its values are not unique, so others only scan it. */
+  /**
+   * The end of the key of the clients that increment. Its values are not unique, so others only
+   * scan it.
+   */
   static final String COUNTER = "counter";
 
-  private static final Duration MIN_REST = Duration.ofMillis(1);
   private static final Duration MIN_TTL = Duration.ofMillis(30);
 
   static final Duration MAX_TTL = Duration.ofSeconds(10);
 
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
+  private final RingContext context;
   private final List<String> keys;
-  private final Duration longestRest;
   private final StoreCalls calls;
   private final StoreScanner walk;
-  private Optional<SimulatedProcess<StackNode>> home = Optional.empty();
+  private Optional<Application> home = Optional.empty();
   private Optional<Request> asked = Optional.empty();
-  private boolean stopped;
 
   StoreClient(
-      int number,
-      RunContext context,
-      SimulatedCluster<StackNode> ring,
-      List<String> keys,
-      List<String> allKeys,
-      Duration longestRest,
-      StoreHistory history) {
+      int number, RingContext context, List<String> keys, StoreScanner walk, StoreHistory history) {
+
     this.context = context;
-    this.ring = ring;
+
     this.keys = keys;
-    this.longestRest = longestRest;
+
     this.calls = new StoreCalls(number, history);
-    this.walk = new StoreScanner(number, history, allKeys);
+    this.walk = walk;
   }
 
-  void begin() {
-    context.after(context.random().between(MIN_REST, longestRest), this::turn);
-  }
-
-  /** Stops issuing operations. An open operation may still complete. */
-  void stop() {
-    stopped = true;
-  }
-
-  private void turn() {
-    if (!stopped) {
-      List<SimulatedProcess<StackNode>> awake = ring.callers();
-      if (asked.filter(Request::isOpen).isEmpty() && !awake.isEmpty()) {
-        asked = Optional.of(ask(node(awake), context.random().pick(keys)));
-      }
-      begin();
+  /** Starts an operation on this node or on the home node, unless the previous one is open. */
+  void act(Application node) {
+    if (asked.filter(Request::isOpen).isEmpty()) {
+      home = home.filter(Application::isRunning).or(() -> Optional.of(node));
+      boolean isAtHome = context.random().chance(0.5) && home.get().machine().isAwake();
+      asked = Optional.of(ask(isAtHome ? home.get() : node, context.random().pick(keys)));
     }
   }
 
-  private SimulatedProcess<StackNode> node(List<SimulatedProcess<StackNode>> awake) {
-    if (home.filter(SimulatedProcess::isUp).isEmpty()) {
-      home = Optional.of(context.random().pick(awake));
-    }
-    boolean isAtHome = context.random().chance(0.5);
-    return home.filter(each -> isAtHome && awake.contains(each))
-        .orElseGet(() -> context.random().pick(awake));
-  }
-
-  private Request ask(SimulatedProcess<StackNode> at, String key) {
-    if (key.equals(COUNTER)) {
-      return count(at);
+  private Request ask(Application at, String key) {
+    if (key.endsWith(COUNTER)) {
+      return count(at, key);
     }
     return switch (context.random().between(0, 13)) {
       case 0, 1, 2 -> calls.get(at, key);
@@ -91,8 +64,8 @@ final class StoreClient {
       case 6 -> calls.put(at, key, new IfAbsent());
       case 7 -> calls.put(at, key, new IfVersion(calls.lastVersion(key)));
       case 8 -> calls.put(at, key, context.random().between(MIN_TTL, MAX_TTL));
-      case 9 -> calls.delete(at, key, new Always());
-      case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
+      case 9 -> calls.delete(at, key);
+      case 10 -> calls.delete(at, key, calls.lastVersion(key));
       case 11 -> walk.step(at, context.random());
       case 12 -> calls.updateConcurrently(at, key);
       default -> calls.update(at, key);
@@ -100,20 +73,18 @@ final class StoreClient {
   }
 
   /** Mostly increments; now and then replaces the counter by text, or lets it expire. */
-  private Request count(SimulatedProcess<StackNode> at) {
+  private Request count(Application at, String key) {
     return switch (context.random().between(0, 24)) {
-      case 0, 1, 2 -> calls.get(at, COUNTER);
-      case 3 -> calls.getStale(at, COUNTER);
+      case 0, 1, 2 -> calls.get(at, key);
+      case 3 -> calls.getStale(at, key);
       case 4, 5 ->
-          calls.setExpiry(at, COUNTER, Optional.of(context.random().between(MIN_TTL, MAX_TTL)));
-      case 6 -> calls.setExpiry(at, COUNTER, Optional.empty());
+          calls.setExpiry(at, key, Optional.of(context.random().between(MIN_TTL, MAX_TTL)));
+      case 6 -> calls.setExpiry(at, key, Optional.empty());
       case 7 ->
-          context.random().chance(0.25)
-              ? calls.put(at, COUNTER, new Always())
-              : calls.delete(at, COUNTER, new Always());
-      case 8 -> calls.increment(at, COUNTER, context.random().chance(0.25) ? Long.MAX_VALUE : -1);
-      case 9, 10, 11 -> calls.increment(at, COUNTER, 1, context.random().between(MIN_TTL, MAX_TTL));
-      default -> calls.increment(at, COUNTER, context.random().between(-500, 1_000));
+          context.random().chance(0.25) ? calls.put(at, key, new Always()) : calls.delete(at, key);
+      case 8 -> calls.increment(at, key, context.random().chance(0.25) ? Long.MAX_VALUE : -1);
+      case 9, 10, 11 -> calls.increment(at, key, 1, context.random().between(MIN_TTL, MAX_TTL));
+      default -> calls.increment(at, key, context.random().between(-500, 1_000));
     };
   }
 }

@@ -1,9 +1,10 @@
 package io.kringle.workloads.store;
 
+import io.kringle.KringleException;
 import io.kringle.sim.Figure;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Outcome;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -52,11 +55,11 @@ final class StoreHistory {
           LATE_SHARE,
           Figure.MESSAGES);
 
-  private final RunContext context;
+  private final RingContext context;
   private final List<Operation> operations = new ArrayList<>();
   private final Set<Request> open = new LinkedHashSet<>();
 
-  StoreHistory(RunContext context) {
+  StoreHistory(RingContext context) {
     this.context = context;
   }
 
@@ -85,21 +88,17 @@ final class StoreHistory {
   /** An open request. */
   final class Request {
     private final int client;
-    private final SimulatedProcess<StackNode> at;
-    private final StackNode node;
+    private final Application at;
     private final List<Observation> ifUnanswered;
     private final long asked = context.now();
     private boolean wasWithinReach = true;
     private boolean isOpen = true;
+    private boolean hasSucceeded;
 
-    private Request(
-        int client,
-        SimulatedProcess<StackNode> at,
-        StackNode node,
-        List<Observation> ifUnanswered) {
+    private Request(int client, Application at, List<Observation> ifUnanswered) {
       this.client = client;
       this.at = at;
-      this.node = node;
+
       this.ifUnanswered = ifUnanswered;
     }
 
@@ -107,18 +106,31 @@ final class StoreHistory {
       return isOpen;
     }
 
-    /** Records the response. A second response is a violation. */
-    void complete(Answer answer, List<Observation> what) {
-      if (!isOpen && !isOrphaned()) {
-        context.fail("client " + client + " got a second response to a single operation: " + what);
-      }
-      if (isOpen) {
-        end(answer, what);
-      }
+    /** Records the outcome of the request's call. */
+    <T> Request follow(
+        CompletionStage<T> call,
+        Function<T, Answer> answer,
+        Function<T, List<Observation>> succeeded,
+        Function<Outcome, List<Observation>> failed) {
+      context.follow(
+          at,
+          "an operation of client " + client,
+          call,
+          value -> end(answer.apply(value), succeeded.apply(value)),
+          failure -> end(answer(failure), failed.apply(outcome(failure))));
+      return this;
+    }
+
+    boolean hasSucceeded() {
+      return hasSucceeded;
     }
 
     private void end(Answer answer, List<Observation> what) {
+      if (!isOpen) {
+        return;
+      }
       isOpen = false;
+      hasSucceeded = answer == Answer.OK;
       open.remove(this);
       long ended = context.now();
       what.forEach(each -> operations.add(each.operation(client, asked, ended)));
@@ -140,13 +152,29 @@ final class StoreHistory {
     }
 
     private boolean isOrphaned() {
-      return !at.runs(node);
+      return !at.isRunning();
     }
   }
 
+  private static Answer answer(KringleException failure) {
+    return switch (failure.kind()) {
+      case OUTCOME_UNKNOWN -> Answer.UNKNOWN;
+      case RETRIES_EXHAUSTED, NOT_A_NUMBER, OVERFLOW -> Answer.CONFLICT;
+      default -> Answer.UNAVAILABLE;
+    };
+  }
+
+  private static Outcome outcome(KringleException failure) {
+    return switch (failure.kind()) {
+      case OUTCOME_UNKNOWN -> new Operation.Unknown();
+      case NOT_A_NUMBER, OVERFLOW -> new Operation.Conflict();
+      default -> new Operation.Failed();
+    };
+  }
+
   /** Opens a request. {@code ifUnanswered} is recorded if its node dies. */
-  Request begin(int client, SimulatedProcess<StackNode> at, List<Observation> ifUnanswered) {
-    Request request = new Request(client, at, at.runningNode(), ifUnanswered);
+  Request begin(int client, Application at, List<Observation> ifUnanswered) {
+    Request request = new Request(client, at, ifUnanswered);
     open.add(request);
     return request;
   }
@@ -155,12 +183,12 @@ final class StoreHistory {
    * Abandons the requests whose node died, and exempts those without a reachable majority from the
    * latency bound.
    */
-  void poll(Predicate<SimulatedProcess<StackNode>> isWithinReach) {
+  void poll(Predicate<SimulatedMachine> isWithinReach) {
     for (Request request : List.copyOf(open)) {
       if (request.isOrphaned()) {
         request.end(Answer.UNKNOWN, request.ifUnanswered);
       } else if (request.wasWithinReach && context.now() - request.asked <= SOON.toNanos()) {
-        request.wasWithinReach = isWithinReach.test(request.at);
+        request.wasWithinReach = isWithinReach.test(request.at.machine());
       }
     }
   }

@@ -2,13 +2,14 @@ package io.kringle.workloads.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kringle.common.Result;
-import io.kringle.replication.KeyScan;
-import io.kringle.replication.Records;
+import io.kringle.KeyPage;
+import io.kringle.KringleFuture;
+import io.kringle.KringleStore;
+import io.kringle.ScanOptions;
+import io.kringle.StoreEntry;
+import io.kringle.StorePage;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.store.StoreConfig;
+import io.kringle.sim.fleet.Application;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.IfAbsent;
@@ -18,14 +19,12 @@ import io.kringle.testkit.history.Operation.Write;
 import io.kringle.workloads.store.StoreHistory.Answer;
 import io.kringle.workloads.store.StoreHistory.Observation;
 import io.kringle.workloads.store.StoreHistory.Request;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Simulates a client that scans and counts the keys of a range. A page counts as a read of every
@@ -33,7 +32,10 @@ import java.util.function.Function;
  * once.
  */
 final class StoreScanner {
-  /** Keys that have a value throughout a run. The last two would swap in the order of UTF-16. */
+  /**
+   * The ends of the keys that have a value throughout a run. The last two would swap in the order
+   * of UTF-16.
+   */
   static final List<String> FIXED = List.of("fixed/", "fixed/z", "fixed/\uFB01", "fixed/😀");
 
   /** Independent of the order that the protocol uses. */
@@ -41,109 +43,129 @@ final class StoreScanner {
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
   private static final List<String> PREFIXES = List.of("", "", "fixed/", "key", "key 1");
-  private static final Duration TIMEOUT = StoreConfig.DEFAULT.timeout();
 
   private final int client;
   private final StoreHistory history;
+  private final String namespace;
   private final List<String> keys;
 
   /** The next page of the current scan; empty between scans. */
-  private Optional<KeyScan> next = Optional.empty();
+  private Optional<Scan> next = Optional.empty();
 
-  StoreScanner(int client, StoreHistory history, List<String> keys) {
+  /** A request for a page. {@code from} is the first key that the page may list. */
+  private record Scan(ScanOptions options, String from, boolean keysOnly) {}
+
+  /** Creates a scanner of the keys that begin with the namespace, which must all be given. */
+  StoreScanner(int client, StoreHistory history, String namespace, List<String> keys) {
+    this.namespace = namespace;
     this.client = client;
     this.history = history;
     this.keys = keys.stream().sorted(ORDER).toList();
   }
 
   /** Continues the current scan, or starts a scan or count of a random range. */
-  Request step(SimulatedProcess<StackNode> at, SeededRandom random) {
+  Request step(Application at, SeededRandom random) {
     if (next.isPresent()) {
       return page(at, next.get());
     }
+    String prefix = namespace + random.pick(PREFIXES);
+    if (random.chance(0.25)) {
+      return history
+          .begin(client, at, List.of())
+          .follow(
+              at.kringle().store().count(prefix),
+              sum -> Answer.OK,
+              sum -> counted(prefix, sum),
+              failure -> List.of());
+    }
     String from = random.chance(0.5) ? "" : random.pick(keys) + random.pick(List.of("", "!"));
-    KeyScan scan =
-        new KeyScan(random.pick(PREFIXES), from, random.between(1, 5), random.chance(0.3));
-    return random.chance(0.25) ? count(at, scan) : page(at, scan);
+    return page(
+        at,
+        new Scan(
+            ScanOptions.prefix(prefix).withFrom(from).withLimit(random.between(1, 5)),
+            from,
+            random.chance(0.3)));
   }
 
   /** Continues the current scan, or starts one of all records. */
-  Request step(SimulatedProcess<StackNode> at) {
-    return page(at, next.orElse(new KeyScan("", "", keys.size(), false)));
+  Request step(Application at) {
+    return page(at, next.orElse(new Scan(ScanOptions.prefix(namespace), "", false)));
   }
 
   boolean isAtStart() {
     return next.isEmpty();
   }
 
-  private Request page(SimulatedProcess<StackNode> at, KeyScan scan) {
-    Request request = history.begin(client, at, List.of());
-    records(at).scan(scan, TIMEOUT, completing(request, page -> read(scan, page)));
-    return request;
+  private Request page(Application at, Scan scan) {
+    KringleStore store = at.kringle().store();
+    KringleFuture<StorePage> page =
+        scan.keysOnly()
+            ? store.scanKeys(scan.options()).thenApply(StoreScanner::withoutValues)
+            : store.scan(scan.options());
+    return history
+        .begin(client, at, List.of())
+        .follow(page, any -> Answer.OK, found -> read(scan, found), failure -> List.of());
   }
 
-  private Request count(SimulatedProcess<StackNode> at, KeyScan scan) {
-    Request request = history.begin(client, at, List.of());
-    records(at)
-        .count(scan.prefix(), scan.from(), TIMEOUT, completing(request, sum -> counted(scan, sum)));
-    return request;
+  private static StorePage withoutValues(KeyPage page) {
+    return new StorePage(
+        page.keys().stream().map(key -> new StoreEntry(key, 0, Optional.empty())).toList(),
+        page.next(),
+        page.missing());
   }
 
-  private static Records records(SimulatedProcess<StackNode> at) {
-    return at.runningNode().records();
+  /** Returns the key at which a cursor continues, so that a page counts for its whole range. */
+  private static String keyOf(String cursor) {
+    return new String(
+        Base64.getUrlDecoder().decode(cursor.substring(cursor.indexOf('.') + 1)), UTF_8);
   }
 
-  private static <T> Consumer<Result<T>> completing(
-      Request request, Function<T, List<Observation>> meaning) {
-    return result ->
-        request.complete(
-            result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
-            result.fold(meaning, failure -> List.of()));
-  }
-
-  private List<Observation> read(KeyScan scan, KeyScan.Page page) {
-    List<String> range = range(scan, page.next());
-    List<String> listed = page.records().stream().map(KeyScan.Listed::key).toList();
+  private List<Observation> read(Scan scan, StorePage page) {
+    List<String> listed = page.entries().stream().map(StoreEntry::key).toList();
+    Optional<String> end = page.next().map(StoreScanner::keyOf);
+    List<String> range = range(scan.options().prefix(), scan.from(), end);
     boolean isValid =
         listed.equals(range.stream().filter(listed::contains).toList())
-            && listed.size() <= scan.limit()
-            && page.next()
-                .filter(
-                    key -> !key.startsWith(scan.prefix()) || ORDER.compare(key, scan.from()) <= 0)
+            && listed.size() <= scan.options().limit()
+            && end.filter(
+                    key ->
+                        !key.startsWith(scan.options().prefix())
+                            || ORDER.compare(key, scan.from()) <= 0)
                 .isEmpty()
-            && page.records().stream()
-                .allMatch(each -> (each.value().size() == 0) == scan.keysOnly());
+            && page.entries().stream().allMatch(each -> each.isPresent() != scan.keysOnly());
     if (!isValid) {
       history.violation("%s returned an invalid page: %s".formatted(scan, page));
     }
-    next = page.next().map(key -> new KeyScan(scan.prefix(), key, scan.limit(), scan.keysOnly()));
+    next = end.map(key -> new Scan(scan.options().withAfter(page.next()), key, scan.keysOnly()));
     List<Observation> observed = new ArrayList<>();
-    for (KeyScan.Listed each : page.records()) {
-      Read read = new Read(each.version(), Optional.of(each.value().toUtf8()));
+    for (StoreEntry each : page.entries()) {
       observed.add(
-          scan.keysOnly() ? present(each.key()) : new Observation(each.key(), new Get(), read));
+          scan.keysOnly()
+              ? present(each.key())
+              : new Observation(each.key(), new Get(), new Read(each.version(), each.text())));
     }
     range.stream().filter(key -> !listed.contains(key)).forEach(key -> observed.add(absent(key)));
     return observed;
   }
 
   /** A count says something about single keys only if it includes all changing keys, or none. */
-  private List<Observation> counted(KeyScan scan, long count) {
-    List<String> range = range(scan, Optional.empty());
-    List<String> changing = range.stream().filter(key -> !FIXED.contains(key)).toList();
+  private List<Observation> counted(String prefix, long count) {
+    List<String> range = range(prefix, "", Optional.empty());
+    List<String> changing =
+        range.stream().filter(key -> !FIXED.contains(key.substring(namespace.length()))).toList();
     int fixed = range.size() - changing.size();
     if (count < fixed || count > range.size()) {
       history.violation(
-          "the count of %s is %d, not %d to %d".formatted(scan, count, fixed, range.size()));
+          "the count of '%s' is %d, not %d to %d".formatted(prefix, count, fixed, range.size()));
     }
     return count == fixed || count == range.size()
         ? changing.stream().map(key -> count == fixed ? absent(key) : present(key)).toList()
         : List.of();
   }
 
-  private List<String> range(KeyScan scan, Optional<String> end) {
+  private List<String> range(String prefix, String from, Optional<String> end) {
     return keys.stream()
-        .filter(key -> key.startsWith(scan.prefix()) && ORDER.compare(key, scan.from()) >= 0)
+        .filter(key -> key.startsWith(prefix) && ORDER.compare(key, from) >= 0)
         .filter(key -> end.isEmpty() || ORDER.compare(key, end.get()) < 0)
         .toList();
   }

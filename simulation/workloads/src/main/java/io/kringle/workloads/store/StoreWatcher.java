@@ -1,108 +1,70 @@
 package io.kringle.workloads.store;
 
+import io.kringle.StoreChange;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
-import io.kringle.replication.Watch;
-import io.kringle.replication.WatchEvent;
-import io.kringle.replication.WatchListener;
-import io.kringle.replication.WatchTarget;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Id;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.testkit.history.Operation.Read;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A simulated client that watches all records, and moves to another node if its node dies. Checks
- * that the versions of each key ascend, and that the final state is correct.
+ * A simulated client that watches a prefix, and moves to another node if its node dies. Checks that
+ * the versions of each key ascend, and that the final state is correct.
  */
 final class StoreWatcher {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private final RingContext context;
+  private final String prefix;
+  private Optional<Application> home = Optional.empty();
+  private Map<String, StoreChange.Entry> latest = new TreeMap<>();
 
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
-  private Optional<Session> instance = Optional.empty();
-
-  StoreWatcher(RunContext context, SimulatedCluster<StackNode> ring) {
+  StoreWatcher(RingContext context, String prefix) {
     this.context = context;
-    this.ring = ring;
+    this.prefix = prefix;
   }
 
-  void begin() {
-    context.every(
-        POLL_INTERVAL,
-        () -> {
-          if (instance.filter(Session::isAlive).isEmpty()) {
-            instance = ring.anyCaller().map(Session::new).or(() -> instance);
-          }
-        });
+  /** Opens the watch on this node, unless it is open. */
+  void ensureOpen(Application node) {
+    if (home.filter(Application::isRunning).isEmpty()) {
+      Map<String, StoreChange.Entry> state = new TreeMap<>();
+      home = Optional.of(node);
+      latest = state;
+      context.follow(
+          node,
+          "a watch",
+          node.kringle().store().watchPrefix(prefix, change -> take(node, state, change)),
+          watch -> {},
+          failure -> home = home.filter(other -> other != node));
+    }
+  }
+
+  private void take(Application node, Map<String, StoreChange.Entry> state, StoreChange change) {
+    if (change instanceof StoreChange.Entry entry) {
+      StoreChange.Entry before = state.put(entry.key(), entry);
+      if (before != null && before.version() >= entry.version()) {
+        context.fail(
+            "the watch on %s received changes of %s out of order: version %d after %d"
+                .formatted(node, entry.key(), entry.version(), before.version()));
+      }
+    } else if (change instanceof StoreChange.Reset reset) {
+      state.keySet().removeIf(reset::affects);
+    }
   }
 
   /** Describes how the watched state of a key differs from its final read, if it does. */
   Optional<String> violationOf(String key, Read read) {
-    Optional<WatchEvent.Changed> observed =
-        instance
-            .flatMap(watched -> Optional.ofNullable(watched.latest.get(key)))
-            .filter(WatchEvent.Changed::isPresent);
-    boolean isRight =
-        observed
+    Optional<Read> observed =
+        Optional.ofNullable(latest.get(key))
+            .filter(entry -> entry.value().isPresent())
             .map(
-                each ->
-                    each.version() == read.version()
-                        && read.value().equals(each.value().map(Bytes::toUtf8)))
-            .orElse(read.value().isEmpty());
-    return isRight
+                entry ->
+                    new Read(
+                        entry.version(), entry.value().map(value -> Bytes.of(value).toUtf8())));
+    return observed.map(read::equals).orElse(read.value().isEmpty())
         ? Optional.empty()
         : Optional.of(
             "the last change that a watch of key %s reported was %s, but the final read returned %s"
                 .formatted(key, observed, read));
-  }
-
-  /** The watch at one node instance. */
-  private static final class Session implements WatchListener {
-    private final SimulatedProcess<StackNode> process;
-    private final StackNode node;
-    private final Map<String, WatchEvent.Changed> latest = new TreeMap<>();
-
-    Session(SimulatedProcess<StackNode> process) {
-      this.process = process;
-      this.node = process.runningNode();
-      Result<Watch> opened = node.records().watch(WatchTarget.prefix(""), this);
-      if (!opened.isOk()) {
-        throw new IllegalStateException(
-            "could not open a watch on the node " + process + ": " + opened);
-      }
-    }
-
-    boolean isAlive() {
-      return process.runs(node);
-    }
-
-    @Override
-    public void onEvents(List<WatchEvent> events, Runnable taken) {
-      events.forEach(this::take);
-      taken.run();
-    }
-
-    private void take(WatchEvent event) {
-      if (event instanceof WatchEvent.Changed changed) {
-        WatchEvent.Changed before = latest.put(changed.key(), changed);
-        if (before != null && before.version() >= changed.version()) {
-          throw new IllegalStateException(
-              "the watch on %s received changes out of order: %s arrived after %s"
-                  .formatted(process, changed, before));
-        }
-      } else if (event instanceof WatchEvent.Reset reset) {
-        Arc arc = reset.arc();
-        latest.keySet().removeIf(key -> arc.contains(Id.ofKey(key)));
-      }
-    }
   }
 }

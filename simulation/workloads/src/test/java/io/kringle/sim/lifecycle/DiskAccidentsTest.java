@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.workloads.store.StoreActivity;
+import io.kringle.workloads.store.StoreDriver;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -31,6 +31,6 @@ final class DiskAccidentsTest {
 
   private static RunResult run(long seed) {
     RunConfig config = RunConfig.of(seed, Set.of()).with(Procedures.COUNT, 1);
-    return Run.withProcedures(List.of(StoreActivity.PROVIDER)).run(config);
+    return Run.withProcedures(List.of(StoreDriver.PROVIDER)).run(config);
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.workloads.caches.CachesDriver;
-import io.kringle.workloads.store.StoreActivity;
+import io.kringle.workloads.store.StoreDriver;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +34,7 @@ final class PlantedCacheBugsTest {
               .with(Procedures.NODES, Operator.REPLICAS)
               .with(bug.filter());
       found =
-          Run.withProcedures(List.of(CachesDriver.PROVIDER, StoreActivity.PROVIDER))
+          Run.withProcedures(List.of(CachesDriver.PROVIDER, StoreDriver.PROVIDER))
               .run(config)
               .violation();
     }

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 class FuzzedStoreTest {
   private static FuzzedRun run(int nodes, Set<FaultKind> faults) {
     return (seed, filter) ->
-        new StoreRun(
+        StoreDriver.WORKLOAD
+            .run(
                 RunConfig.of(seed, faults)
                     .with(filter)
                     .with(WorkloadOption.NODES, nodes)
                     .with(WorkloadOption.SECONDS, 60)
-                    .with(StoreRun.CLIENTS, 8)
-                    .with(StoreRun.KEYS, 4))
-            .run()
+                    .with(StoreDriver.CLIENTS, 8)
+                    .with(StoreDriver.KEYS, 4))
             .violation();
   }
 

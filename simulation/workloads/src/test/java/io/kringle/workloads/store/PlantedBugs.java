@@ -1,5 +1,6 @@
 package io.kringle.workloads.store;
 
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.DiskMessage.RestartNotice;
 import io.kringle.replication.messages.ElectionMessage.RequestVote;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +33,8 @@ import java.util.function.Supplier;
 final class PlantedBugs {
   static final Duration SHORTLY = Duration.ofMillis(1);
   private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  private static final Duration LOSSES_END = Duration.ofSeconds(40);
 
   private PlantedBugs() {}
 
@@ -314,6 +318,31 @@ final class PlantedBugs {
                   : message);
         }
       };
+    };
+  }
+
+  /** Also loses a quarter of these messages for a while, which a correct node tolerates. */
+  static WorldFilter losing(WorldFilter filter, Predicate<Message> which) {
+    return new WorldFilter() {
+      @Override
+      public World around(Peer self, World world, Supplier<Inbound> node) {
+        World lossy =
+            new ForwardingWorld(world) {
+              @Override
+              public boolean send(Peer to, Message message) {
+                return (now() < LOSSES_END.toNanos()
+                        && which.test(message)
+                        && random().nextInt(4) == 0)
+                    || super.send(to, message);
+              }
+            };
+        return filter.around(self, lossy, node);
+      }
+
+      @Override
+      public ArcStorage around(ArcStorage storage) {
+        return filter.around(storage);
+      }
     };
   }
 }

@@ -21,10 +21,12 @@ import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.TestSize;
+import io.kringle.workloads.SeedSearch;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,15 +46,15 @@ class StoreRunTest {
           "crash,disk-loss,join,leave,pause,suspension,drift,loss,duplication,reordering,partition,slow-disk,full-disk,bit-rot");
 
   private static RunResult run(long seed, WorldFilter filter) {
-    return new StoreRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0).with(filter))
-        .run();
+    return StoreDriver.WORKLOAD.run(
+        RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0).with(filter));
   }
 
   @Test
   void storeGuaranteesHoldUnderAllFaults() {
     int seeds = TestSize.of(6, 20);
     SeedRuns report =
-        SeedRuns.run(StoreRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(StoreDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(StoreHistory.LOST_WRITES)).isZero();
     Measurements counts = report.measurements();
@@ -163,11 +165,10 @@ class StoreRunTest {
    * different runs.
    */
   private static RunResult runWithoutCounter(long seed, Set<FaultKind> faults) {
-    return new StoreRun(
-            RunConfig.of(seed, faults)
-                .with(WorkloadOption.CLIENT_NODES, 0)
-                .with(StoreRun.COUNTING_CLIENTS, 0))
-        .run();
+    return StoreDriver.WORKLOAD.run(
+        RunConfig.of(seed, faults)
+            .with(WorkloadOption.CLIENT_NODES, 0)
+            .with(StoreDriver.COUNTING_CLIENTS, 0));
   }
 
   /** Found with fewer kinds of faults, in merges of arcs. */
@@ -199,7 +200,7 @@ class StoreRunTest {
   @Test
   void withoutFaultsEveryOperationCompletesInTime() {
     Measurements counts =
-        SeedRuns.run(StoreRun.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
+        SeedRuns.run(StoreDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
             .measurements();
     assertThat(counts.count(StoreHistory.OK) + counts.count(StoreHistory.CONFLICT))
         .isEqualTo(counts.count(StoreHistory.OPERATIONS));
@@ -219,7 +220,12 @@ class StoreRunTest {
                     to, message instanceof VoteReply reply ? granted(reply) : message);
               }
             };
-    assertFound(lenient, 50);
+    LongFunction<RunConfig> config = seed -> SeedSearch.hectic(seed, "crash,suspension", 3, 15);
+    SeedSearch.assertFound(
+        "a vote for every candidate",
+        1,
+        seed -> StoreDriver.WORKLOAD.run(config.apply(seed).with(lenient)).violation(),
+        seed -> StoreDriver.WORKLOAD.run(config.apply(seed)).violation());
   }
 
   @ParameterizedTest
@@ -245,7 +251,7 @@ class StoreRunTest {
               }
             };
     RunConfig config = RunConfig.of(1, Set.of()).with(WorkloadOption.SECONDS, 5).with(wrong);
-    assertThat(new StoreRun(config).run().violation().orElseThrow()).contains(violation);
+    assertThat(StoreDriver.WORKLOAD.run(config).violation().orElseThrow()).contains(violation);
   }
 
   private static VoteReply granted(VoteReply reply) {
@@ -257,19 +263,5 @@ class StoreRunTest {
         reply.asked(),
         true,
         Optional.empty());
-  }
-
-  /** Some seed fails because of the bug, and does not without it. */
-  private static void assertFound(WorldFilter bug, int seeds) {
-    for (long seed = 1; seed <= seeds; seed++) {
-      Optional<String> wrong = run(seed, bug).violation();
-      if (wrong.isPresent()) {
-        assertThat(run(seed, WorldFilter.NONE).violation())
-            .as("seed %d without it", seed)
-            .isEmpty();
-        return;
-      }
-    }
-    throw new AssertionError("not found by seeds 1 to " + seeds);
   }
 }

@@ -1,0 +1,51 @@
+package io.kringle.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.sim.FaultKind;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/** Searches for a seed with which a simulation finds a planted bug. */
+public final class SeedSearch {
+
+  /** {@code -Dplanted.seeds=N} sets another limit. */
+  private static final int MAX_SEEDS = 2_000;
+
+  private SeedSearch() {}
+
+  /**
+   * Asserts that some seed has a violation with the bug, and none without it. Prints that seed,
+   * which should be the first of the next search.
+   *
+   * @param with returns the violation of a run with the bug, if the bug explains it
+   */
+  public static void assertFound(
+      Object bug,
+      long first,
+      LongFunction<Optional<String>> with,
+      LongFunction<Optional<String>> without) {
+    int seeds = Integer.getInteger("planted.seeds", MAX_SEEDS);
+    for (long seed = first; seed < first + seeds; seed++) {
+      Optional<String> found = with.apply(seed);
+      if (found.isPresent()) {
+        System.out.println(bug + " is found by seed " + seed + ": " + found.get());
+        assertThat(without.apply(seed)).as("seed %d without %s", seed, bug).isEmpty();
+        return;
+      }
+    }
+    throw new AssertionError("%s is not found by %d seeds from %d on".formatted(bug, seeds, first));
+  }
+
+  /** Returns a short run of a small ring, in which these faults follow each other closely. */
+  public static RunConfig hectic(long seed, String faults, int nodes, int seconds) {
+    return RunConfig.of(seed, faults.isEmpty() ? Set.of() : FaultKind.parse(faults))
+        .with(WorkloadOption.NODES, nodes)
+        .with(WorkloadOption.CLIENT_NODES, 0)
+        .with(WorkloadOption.SECONDS, seconds)
+        .with(WorkloadOption.FAULT_INTERVAL, 3);
+  }
+}
