@@ -17,12 +17,11 @@ import io.kringle.workloads.pubsub.TopicsActivity;
 import io.kringle.workloads.pubsub.TopicsRun;
 import io.kringle.workloads.sagas.SagasActivity;
 import io.kringle.workloads.sagas.SagasRun;
-import io.kringle.workloads.store.BankActivity;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsActivity;
 import io.kringle.workloads.tasks.TasksActivity;
 import io.kringle.workloads.tasks.TasksRun;
-import io.kringle.workloads.transactions.TransactionsRun;
+import io.kringle.workloads.transactions.TransactionsDriver;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +38,7 @@ public final class Workloads {
           StoreDriver.PROVIDER,
           SagasActivity.PROVIDER,
           TasksActivity.PROVIDER,
-          BankActivity.PROVIDER,
+          TransactionsDriver.PROVIDER,
           EntitiesDriver.PROVIDER);
 
   private static final Workload ALL_FEATURES =
@@ -96,7 +95,7 @@ public final class Workloads {
           TasksRun.WORKLOAD,
           StoreDriver.WORKLOAD,
           TopicsRun.WORKLOAD,
-          TransactionsRun.WORKLOAD);
+          TransactionsDriver.WORKLOAD);
 
   private Workloads() {}
 

@@ -1,20 +1,15 @@
 package io.kringle.workloads.transactions;
 
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleStore;
 import io.kringle.ScanOptions;
-import io.kringle.StorePage;
+import io.kringle.StoreEntry;
+import io.kringle.StoreWrite;
 import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
-import io.kringle.replication.Write;
-import io.kringle.replication.WriteOutcome;
 import io.kringle.sim.SeededRandom;
-import io.kringle.store.protocol.KeyValues.Entry;
-import io.kringle.store.protocol.OneShotTransaction;
-import io.kringle.store.protocol.TransactionBody;
-import io.kringle.store.protocol.TransactionBody.Decision;
-import io.kringle.store.protocol.UpdateOptions;
 import io.kringle.workloads.transactions.ListTransaction.Append;
 import io.kringle.workloads.transactions.ListTransaction.Outcome;
 import io.kringle.workloads.transactions.ListTransaction.Read;
@@ -23,12 +18,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
@@ -36,12 +29,12 @@ import java.util.stream.IntStream;
  * keys, and records the history. A list that has got enough appends makes room for a new one.
  */
 final class ListAppend {
-  private static final String PREFIX = "list/";
+  private static final int FIRST_NUMBER = 1_000_000;
   private static final int MAX_APPENDS = 32;
   private static final int MAX_STEPS = 4;
-  private static final UpdateOptions UPDATE = UpdateOptions.DEFAULT.withAttempts(5);
 
   private final SeededRandom random;
+  private final String prefix;
   private final List<ListTransaction> history = new ArrayList<>();
 
   /** The lists in use, in ascending order. */
@@ -53,7 +46,8 @@ final class ListAppend {
   /** The number of calls and responses so far. */
   private long events;
 
-  ListAppend(SeededRandom random, int lists) {
+  ListAppend(SeededRandom random, String prefix, int lists) {
+    this.prefix = prefix;
     this.random = random;
     IntStream.range(0, lists).forEach(any -> addList());
   }
@@ -73,7 +67,7 @@ final class ListAppend {
   }
 
   /** Starts a random operation. */
-  void act(Call call) {
+  void act(ClientCall call) {
     switch (random.between(0, 15)) {
       case 0, 1, 2 -> get(call, random.pick(active));
       case 3 -> getAll(call, random.some(active, MAX_STEPS));
@@ -109,143 +103,164 @@ final class ListAppend {
     return steps;
   }
 
-  /** Records a call, and returns what records its response from the entries that it has read. */
-  private Consumer<Result<List<Entry>>> begin(List<Step> steps) {
-    int index = history.size();
-    long invoked = events++;
-    history.add(new ListTransaction(steps, Outcome.UNKNOWN, invoked, ListTransaction.NEVER));
-    return result -> {
-      List<Step> done = result.fold(read -> new Execution(steps, read).done, failure -> steps);
-      history.set(index, new ListTransaction(done, Call.outcomeOf(result), invoked, events++));
-    };
+  /** Records a call, and returns its position in the history. */
+  private int begin(List<Step> steps) {
+    history.add(new ListTransaction(steps, Outcome.UNKNOWN, events++, ListTransaction.NEVER));
+    return history.size() - 1;
   }
 
-  private Consumer<Result<List<Entry>>> begin(Call call, List<Step> steps) {
-    return begin(steps).andThen(call::end);
+  private void end(int index, Outcome outcome, List<StoreEntry> read) {
+    ListTransaction open = history.get(index);
+    List<Step> steps =
+        outcome == Outcome.COMMITTED ? new Execution(open.steps(), read).done : open.steps();
+    history.set(index, new ListTransaction(steps, outcome, open.invoked(), events++));
   }
 
-  void get(Call call, int key) {
-    Consumer<Result<List<Entry>>> done = begin(call, List.of(read(key)));
-    call.store().get(name(key), result -> done.accept(result.map(List::of)));
+  /** Records each list of steps as a transaction of the call, whose result are the entries read. */
+  private void record(
+      ClientCall call, List<List<Step>> transactions, CompletionStage<List<StoreEntry>> result) {
+    List<Integer> indexes = transactions.stream().map(this::begin).toList();
+    call.follow(
+        result,
+        read -> indexes.forEach(index -> end(index, Outcome.COMMITTED, read)),
+        failure -> indexes.forEach(index -> end(index, ClientCall.outcomeOf(failure), List.of())));
+  }
+
+  void get(ClientCall call, int key) {
+    record(call, each(List.of(key)), call.store().get(name(key)).thenApply(List::of));
   }
 
   /**
    * Neither a batch nor a scan is a snapshot, so each of their keys counts as a read of its own.
    */
-  private Consumer<Result<List<Entry>>> beginEach(Call call, List<Integer> keys) {
-    Consumer<Result<List<Entry>>> all = call::end;
-    for (int key : keys) {
-      all = all.andThen(begin(List.of(read(key))));
-    }
-    return all;
+  private static List<List<Step>> each(List<Integer> keys) {
+    return keys.stream().map(key -> List.of(read(key))).toList();
   }
 
-  private void getAll(Call call, List<Integer> keys) {
-    Consumer<Result<List<Entry>>> done = beginEach(call, keys);
-    List<String> names = keys.stream().map(ListAppend::name).toList();
-    call.store().getAll(names, result -> done.accept(result.then(Result::all)));
+  private void getAll(ClientCall call, List<Integer> keys) {
+    record(call, each(keys), entries(call, keys.stream().map(this::name).toList()));
   }
 
-  private void scan(Call call, List<Integer> keys) {
-    Consumer<Result<List<Entry>>> done = beginEach(call, keys);
+  private static KringleFuture<List<StoreEntry>> entries(ClientCall call, List<String> names) {
+    return call.store()
+        .getAll(names)
+        .thenApply(
+            results ->
+                results.stream()
+                    .map(result -> result.value().orElseThrow(() -> result.failure().orElseThrow()))
+                    .toList());
+  }
+
+  private void scan(ClientCall call, List<Integer> keys) {
     ScanOptions options =
-        ScanOptions.prefix(PREFIX).withFrom(name(keys.get(0))).withLimit(ScanOptions.MAX_LIMIT);
-    call.store()
-        .scan(options, false, List.of(), page -> done.accept(page.then(ListAppend::listed)));
+        ScanOptions.prefix(prefix).withFrom(name(keys.get(0))).withLimit(ScanOptions.MAX_LIMIT);
+    record(
+        call,
+        each(keys),
+        call.store()
+            .scan(options)
+            .thenApply(
+                page ->
+                    require(
+                        page.next().isEmpty(), "the scan needs a second page", page.entries())));
   }
 
-  private static Result<List<Entry>> listed(StorePage page) {
-    return page.next().isPresent()
-        ? Result.failed(Failure.Kind.TOO_LARGE, "the scan needs a second page")
-        : Result.ok(
-            page.entries().stream()
-                .map(each -> new Entry(each.key(), each.version(), each.value().map(Bytes::of)))
-                .toList());
+  private static List<StoreEntry> require(boolean holds, String otherwise, List<StoreEntry> read) {
+    if (!holds) {
+      throw new KringleException(KringleException.Kind.REFUSED, otherwise);
+    }
+    return read;
   }
 
-  private void update(Call call, Append append) {
-    Consumer<Result<List<Entry>>> done = begin(call, List.of(append));
-    call.store()
-        .update(
-            name(append.key()),
-            entry -> Update.set(appendTo(entry, append).value().orElseThrow()),
-            UPDATE,
-            result -> done.accept(result.map(updated -> List.of())));
+  private void update(ClientCall call, Append append) {
+    record(
+        call,
+        List.of(List.of(append)),
+        call.store()
+            .updateText(name(append.key()), list -> Update.set(appended(list.orElse(""), append)))
+            .thenApply(updated -> List.of()));
   }
 
-  private static Write appendTo(Entry entry, Append append) {
-    return new Execution(List.of(append), List.of(entry)).writes().get(0);
+  private static String appended(String list, Append append) {
+    return list + append.element() + "\n";
   }
 
-  private void putIfVersion(Call call, Append append) {
-    Consumer<Result<List<Entry>>> done = begin(call, List.of(append));
-    Consumer<Result<WriteOutcome>> written =
-        result ->
-            done.accept(result.then(it -> ifHeld(it instanceof WriteOutcome.Written, List.of())));
-    Consumer<Entry> put = entry -> call.store().put(appendTo(entry, append), written);
-    call.store().get(name(append.key()), read -> read.proceed(done, put));
-  }
-
-  private static Result<List<Entry>> ifHeld(boolean hasHeld, List<Entry> read) {
-    return hasHeld ? Result.ok(read) : Result.failed(Failure.Kind.REFUSED, "a condition failed");
+  private void putIfVersion(ClientCall call, Append append) {
+    KringleStore store = call.store();
+    record(
+        call,
+        List.of(List.of(append)),
+        store
+            .get(name(append.key()))
+            .thenCompose(
+                list ->
+                    store.putIfVersion(
+                        list.key(), appended(list.text().orElse(""), append), list.version()))
+            .thenApply(result -> require(result.written(), "the condition failed", List.of())));
   }
 
   /** Reads the lists that get appends, and then commits on the condition of their versions. */
-  private void commit(Call call, List<Step> steps) {
-    Consumer<Result<List<Entry>>> done = begin(call, steps);
+  private void commit(ClientCall call, List<Step> steps) {
     List<Step> changes = steps.stream().filter(Append.class::isInstance).toList();
-    Consumer<List<Entry>> commit =
-        read -> {
-          List<Write> writes = new Execution(changes, read).writes();
-          OneShotTransaction body = new OneShotTransaction(new TreeMap<>(), writes, names(steps));
-          Function<TransactionBody.Committed<Map<String, Entry>>, Result<List<Entry>>> outcome =
-              it -> ifHeld(body.result(it).committed(), List.copyOf(it.result().values()));
-          call.store().transact(body, result -> done.accept(result.then(outcome)));
-        };
-    call.store().getAll(names(changes), read -> read.then(Result::all).proceed(done, commit));
+    record(
+        call,
+        List.of(steps),
+        entries(call, names(changes))
+            .thenCompose(
+                read ->
+                    call.store()
+                        .commit(
+                            new TreeMap<>(),
+                            List.copyOf(new Execution(changes, read).writes.values()),
+                            names(steps)))
+            .thenApply(
+                result -> require(result.committed(), "a condition failed", result.reads())));
   }
 
-  private void transact(Call call, List<Step> steps) {
-    call.transact(
-        names(steps),
-        read -> new Decision<>(new Execution(steps, read).writes(), Result.ok(read)),
-        begin(call, steps));
+  private void transact(ClientCall call, List<Step> steps) {
+    record(
+        call,
+        List.of(steps),
+        call.transact(
+            names(steps),
+            (transaction, read) -> {
+              new Execution(steps, read)
+                  .writes.forEach(
+                      (key, write) -> transaction.put(key, write.value().orElseThrow()));
+              return read;
+            }));
   }
 
-  private static List<String> names(List<Step> steps) {
+  private List<String> names(List<Step> steps) {
     return steps.stream().map(step -> name(step.key())).distinct().toList();
   }
 
   /** The keys are in the order of the numbers. */
-  private static String name(int key) {
-    return String.format(Locale.ROOT, "%s%06d", PREFIX, key);
+  private String name(int key) {
+    return prefix + (FIRST_NUMBER + key);
   }
 
   /** The results and writes of steps that start from some entries. Other lists are empty. */
-  private static final class Execution {
+  private final class Execution {
     final List<Step> done = new ArrayList<>();
-    private final Map<String, Entry> entries = new HashMap<>();
-    private final Map<String, Write> writes = new LinkedHashMap<>();
+    final Map<String, StoreWrite> writes = new LinkedHashMap<>();
 
-    Execution(List<Step> steps, List<Entry> read) {
+    Execution(List<Step> steps, List<StoreEntry> read) {
+      Map<String, StoreEntry> entries = new HashMap<>();
       read.forEach(entry -> entries.put(entry.key(), entry));
       for (Step step : steps) {
         String key = name(step.key());
-        Entry entry = entries.getOrDefault(key, new Entry(key, 0, Optional.empty()));
-        String text = entry.value().map(Bytes::toUtf8).orElse("");
+        StoreEntry entry = entries.getOrDefault(key, new StoreEntry(key, 0, Optional.empty()));
+        String text = entry.text().orElse("");
         if (step instanceof Append append) {
-          Optional<Bytes> value = Optional.of(Bytes.utf8(text + append.element() + "\n"));
-          entries.put(key, new Entry(key, entry.version(), value));
-          writes.put(key, new Write(key, WriteCondition.version(entry.version()), value));
+          byte[] value = Bytes.utf8(appended(text, append)).array();
+          entries.put(key, new StoreEntry(key, entry.version(), Optional.of(value)));
+          writes.put(key, StoreWrite.put(key, value).when(WriteCondition.version(entry.version())));
           done.add(append);
         } else {
           done.add(new Read(step.key(), text.lines().map(Integer::valueOf).toList()));
         }
       }
-    }
-
-    List<Write> writes() {
-      return List.copyOf(writes.values());
     }
   }
 }

@@ -1,12 +1,13 @@
 package io.kringle.workloads.transactions;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.workloads.SeedSearch;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,25 +15,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that the simulation finds each planted shortcut. A search starts at a seed that did. */
 @Tag("long")
 class PlantedShortcutsTest {
-  private static final int MAX_SEEDS = 30;
+
+  /** One seed often finds several shortcuts. */
+  private static final Map<Long, Optional<String>> WITHOUT_SHORTCUT = new ConcurrentHashMap<>();
 
   @ParameterizedTest
   @CsvSource({
-    "READ_PASSES_PENDING_INTENT, 3",
-    "VALIDATION_IGNORES_INTENTS, 2",
-    "PRIMARY_PREPARED_WITH_THE_OTHERS, 2",
-    "PRIMARY_RESOLVED_FIRST, 2",
+    "READ_PASSES_PENDING_INTENT, 1",
+    "VALIDATION_IGNORES_INTENTS, 1",
+    "PRIMARY_PREPARED_WITH_THE_OTHERS, 1",
+    "PRIMARY_RESOLVED_FIRST, 1",
     "READ_ONLY_READS_ONCE, 1",
   })
   void simulationDetectsPlantedShortcut(PlantedShortcut shortcut, long first) {
-    long seed = first - 1;
-    Optional<String> found = Optional.empty();
-    while (found.isEmpty() && seed < MAX_SEEDS) {
-      found = violation(++seed, shortcut.filter()).filter(text -> text.contains(shortcut.symptom));
-    }
-    System.out.println(shortcut + " is found by seed " + seed + ": " + found.orElse("no"));
-    assertThat(found).as("seed %d with the shortcut", seed).isPresent();
-    assertThat(violation(seed, WorldFilter.NONE)).as("seed %d without it", seed).isEmpty();
+    SeedSearch.assertFound(
+        shortcut,
+        first,
+        seed -> violation(seed, shortcut.filter()).filter(text -> text.contains(shortcut.symptom)),
+        seed -> WITHOUT_SHORTCUT.computeIfAbsent(seed, any -> violation(seed, WorldFilter.NONE)));
   }
 
   /** Most callers run on client nodes, because only their requests can be changed. */
@@ -43,6 +43,6 @@ class PlantedShortcutsTest {
             .with(WorkloadOption.CLIENT_NODES, 8)
             .with(WorkloadOption.SECONDS, 20)
             .with(filter);
-    return new TransactionsRun(config).run().violation();
+    return TransactionsDriver.WORKLOAD.run(config).violation();
   }
 }

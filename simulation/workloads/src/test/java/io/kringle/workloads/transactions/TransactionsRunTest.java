@@ -23,11 +23,12 @@ class TransactionsRunTest {
     int seeds = TestSize.of(4, 30);
 
     SeedRuns runs =
-        SeedRuns.run(TransactionsRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, run -> {});
+        SeedRuns.run(TransactionsDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, run -> {});
 
     assertThat(runs.violations()).isEmpty();
-    assertThat(runs.measurements().count(Call.OK)).isGreaterThan(100L * seeds);
-    assertThat(List.of(Bank.TRANSFERS, Bank.AUDITS, Call.UNKNOWN, TransactionsRun.RECOVERED))
+    assertThat(runs.measurements().count(ClientCall.OK)).isGreaterThan(100L * seeds);
+    assertThat(
+            List.of(Bank.TRANSFERS, Bank.AUDITS, ClientCall.UNKNOWN, TransactionsDriver.RECOVERED))
         .allSatisfy(figure -> assertThat(runs.measurements().count(figure)).isPositive());
   }
 
@@ -36,8 +37,8 @@ class TransactionsRunTest {
     RunConfig config =
         RunConfig.of(3, ALL).with(WorkloadOption.NODES, 3).with(WorkloadOption.SECONDS, 5);
 
-    RunResult first = new TransactionsRun(config).run();
-    RunResult second = new TransactionsRun(config).run();
+    RunResult first = TransactionsDriver.WORKLOAD.run(config);
+    RunResult second = TransactionsDriver.WORKLOAD.run(config);
 
     assertThat(first.violation()).isEmpty();
     assertThat(second.traceHash()).isEqualTo(first.traceHash());
