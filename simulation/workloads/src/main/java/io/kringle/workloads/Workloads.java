@@ -11,8 +11,7 @@ import io.kringle.workloads.blobs.BlobsDriver;
 import io.kringle.workloads.blobs.BlobsWorkload;
 import io.kringle.workloads.caches.CachesDriver;
 import io.kringle.workloads.entities.EntitiesDriver;
-import io.kringle.workloads.leases.LeasesActivity;
-import io.kringle.workloads.leases.LeasesRun;
+import io.kringle.workloads.leases.LeasesDriver;
 import io.kringle.workloads.pubsub.TopicsActivity;
 import io.kringle.workloads.pubsub.TopicsRun;
 import io.kringle.workloads.sagas.SagasActivity;
@@ -33,7 +32,7 @@ public final class Workloads {
           BlobsDriver.PROVIDER,
           CachesDriver.PROVIDER,
           CallsActivity.PROVIDER,
-          LeasesActivity.PROVIDER,
+          LeasesDriver.PROVIDER,
           TopicsActivity.PROVIDER,
           StoreDriver.PROVIDER,
           SagasActivity.PROVIDER,
@@ -89,7 +88,7 @@ public final class Workloads {
           CACHES,
           ENTITIES,
           ExploreRun.WORKLOAD,
-          LeasesRun.WORKLOAD,
+          LeasesDriver.WORKLOAD,
           LIFECYCLE,
           SagasRun.WORKLOAD,
           TasksRun.WORKLOAD,

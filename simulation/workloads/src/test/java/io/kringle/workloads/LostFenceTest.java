@@ -1,15 +1,11 @@
 package io.kringle.workloads;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
-import io.kringle.sim.FaultKind;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
-import io.kringle.workloads.leases.LeasesRun;
-import java.util.EnumSet;
+import io.kringle.workloads.leases.LeasesDriver;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,25 +15,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class LostFenceTest {
 
-  private static final int MAX_SEEDS = 100;
-
   @ParameterizedTest
-  @CsvSource({"FENCES, 5", "FENCES_IN_A_SPLIT, 4"})
+  @CsvSource({"FENCES, 1", "FENCES_IN_A_SPLIT, 1"})
   void simulationDetectsLostFence(Forgotten what, long first) {
     WorldFilter bug = new ForgetfulMerge(new KryoCodec(Schemas.all()), what);
-    long seed = first - 1;
-    Optional<String> found = Optional.empty();
-    while (found.isEmpty() && seed < MAX_SEEDS) {
-      found = violation(++seed, bug).filter(text -> text.contains("follows a newer one"));
-    }
-    System.out.println(what + " is found by seed " + seed + ": " + found.orElse("no"));
-
-    assertThat(found).as("seed %d with the bug", seed).isPresent();
-    assertThat(violation(seed, WorldFilter.NONE)).as("seed %d without the bug", seed).isEmpty();
+    SeedSearch.assertFound(
+        what,
+        first,
+        seed -> violation(seed, bug).filter(text -> text.contains("follows a newer one")),
+        seed -> violation(seed, WorldFilter.NONE));
   }
 
   private static Optional<String> violation(long seed, WorldFilter filter) {
-    RunConfig config = RunConfig.of(seed, EnumSet.allOf(FaultKind.class)).with(filter);
-    return LeasesRun.WORKLOAD.run(config).violation();
+    RunConfig config = SeedSearch.hectic(seed, "drain,join", 4, 25).with(filter);
+    return LeasesDriver.WORKLOAD.run(config).violation();
   }
 }

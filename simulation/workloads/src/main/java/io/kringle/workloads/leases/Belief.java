@@ -1,68 +1,46 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.leases.protocol.LocalLease;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.fleet.Application;
+import java.util.function.BooleanSupplier;
 
 /**
- * Records the period during which a simulated client believes that it holds a lease. The holder
- * judges by its own clock, which may drift, and keeps its conviction while its process is paused.
+ * The period during which a simulated application believes that it holds a lease. The holder judges
+ * by its own clock, which may drift, and keeps its belief while its process is paused.
  */
-final class Belief implements LocalLease.Holder, LeaseChecker.Holder {
+final class Belief {
+  final Application node;
+  final String resource;
+  final long token;
+  private final BooleanSupplier isValid;
+  private final Runnable release;
+  private boolean hasEnded;
 
-  final LocalLease lease;
-  private final SimulatedProcess<StackNode> process;
-  private final StackNode node;
-  private long validUntil;
-  private boolean isEnded;
-
-  /** Creates the belief in the step in which the lease is granted. */
-  Belief(SimulatedProcess<StackNode> process, LocalLease lease) {
-    this.lease = lease;
-    this.process = process;
-    node = process.runningNode();
-    validUntil = lease.validUntil();
-    lease.heldBy(this);
+  Belief(Application node, String resource, long token, BooleanSupplier isValid, Runnable release) {
+    this.node = node;
+    this.resource = resource;
+    this.token = token;
+    this.isValid = isValid;
+    this.release = release;
   }
 
-  /** Returns what {@link io.kringle.Lease#isValid} would return at this moment of true time. */
-  @Override
-  public boolean isValid() {
-    isEnded |=
-        !process.runs(node) || validUntil - node.layer(LeasesLayer.class).clock().getAsLong() <= 0;
-    return !isEnded;
+  /** Returns what the holder would find at this moment of true time. A belief never resumes. */
+  boolean isValid() {
+    hasEnded = hasEnded || !node.isRunning() || !isValid.getAsBoolean();
+    return !hasEnded;
   }
 
-  @Override
-  public long token() {
-    return lease.granted().token();
-  }
-
-  /** Stops using the lease. Without a release, it then expires like that of a dead holder. */
+  /** Stops using the lease. A detached lease then expires like that of a dead holder. */
   void end() {
-    isEnded = true;
+    hasEnded = true;
   }
 
-  @Override
-  public boolean hasEnded() {
-    return isEnded;
-  }
-
-  @Override
-  public void extended(long until) {
-    if (isValid()) {
-      validUntil = until;
-    }
-  }
-
-  @Override
-  public void lost() {
+  void release() {
     end();
+    release.run();
   }
 
   @Override
   public String toString() {
-    return process + " with token " + token();
+    return node + " with token " + token;
   }
 }

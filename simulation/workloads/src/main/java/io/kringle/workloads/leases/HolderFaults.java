@@ -2,11 +2,8 @@ package io.kringle.workloads.leases;
 
 import io.kringle.ring.Id;
 import io.kringle.sim.FaultKind;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -24,32 +21,30 @@ final class HolderFaults {
   /** Lets the responses that are in flight arrive. */
   private static final Duration CUT_DELAY = Duration.ofMillis(500);
 
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
+  private final RingContext context;
   private final boolean isAllowed;
-  private final long end;
 
   /** One holder at a time, so that the others can take over. */
   private long busyUntil;
 
-  /** Creates the faults at the start of the run's fault phase. */
-  HolderFaults(RunContext context, SimulatedCluster<StackNode> ring, RunConfig config) {
+  HolderFaults(RingContext context) {
     this.context = context;
-    this.ring = ring;
-    isAllowed = config.faults().containsAll(List.of(FaultKind.PAUSE, FaultKind.PARTITION));
-    end = context.now() + config.duration().toNanos();
+    isAllowed =
+        !context.hasOperator()
+            && context.config().faults().containsAll(List.of(FaultKind.PAUSE, FaultKind.PARTITION));
   }
 
   /** Sometimes strands a new holder, and returns whether it does. */
-  boolean maybeStrand(SimulatedProcess<StackNode> holder, Duration ttl) {
+  boolean maybeStrand(SimulatedMachine holder, Duration ttl) {
     long now = context.now();
     // After a first, short pause a renewal is due, so one is in flight when the long pause starts.
     Duration firstPause = ttl.dividedBy(5);
     Duration start = firstPause.plusNanos(1_000);
     Duration heal = start.plus(ttl).plusSeconds(1);
     if (!isAllowed
+        || context.haveFaultsEnded()
         || now < busyUntil
-        || now + heal.toNanos() >= end
+        || now + heal.toNanos() >= context.faultEndNanos()
         || !context.random().chance(PROBABILITY)) {
       return false;
     }
@@ -70,8 +65,8 @@ final class HolderFaults {
     return true;
   }
 
-  private void forEachLink(SimulatedProcess<StackNode> holder, BiConsumer<Id, Id> action) {
-    for (SimulatedProcess<StackNode> other : ring.members()) {
+  private void forEachLink(SimulatedMachine holder, BiConsumer<Id, Id> action) {
+    for (SimulatedMachine other : context.fleet().all()) {
       if (!other.equals(holder)) {
         action.accept(holder.self().id(), other.self().id());
         action.accept(other.self().id(), holder.self().id());

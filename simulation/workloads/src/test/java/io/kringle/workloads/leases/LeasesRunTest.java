@@ -17,7 +17,7 @@ class LeasesRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
   private static SeedRuns run(Set<FaultKind> faults, int seeds) {
-    return SeedRuns.run(LeasesRun.WORKLOAD::run, RunConfig.of(1, faults), seeds, 2, run -> {});
+    return SeedRuns.run(LeasesDriver.WORKLOAD::run, RunConfig.of(1, faults), seeds, 2, run -> {});
   }
 
   @Test
@@ -44,9 +44,10 @@ class LeasesRunTest {
 
   @Test
   void aSeedIsReproducible() {
-    RunResult first = new LeasesRun(RunConfig.of(5, ALL)).run();
+    RunResult first = LeasesDriver.WORKLOAD.run(RunConfig.of(5, ALL));
 
     assertThat(first.violation()).isEmpty();
-    assertThat(new LeasesRun(RunConfig.of(5, ALL)).run().traceHash()).isEqualTo(first.traceHash());
+    assertThat(LeasesDriver.WORKLOAD.run(RunConfig.of(5, ALL)).traceHash())
+        .isEqualTo(first.traceHash());
   }
 }

@@ -1,15 +1,12 @@
 package io.kringle.workloads.leases;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.sim.FaultKind;
-import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunConfig;
-import java.util.EnumSet;
+import io.kringle.workloads.SeedSearch;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,31 +15,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class PlantedLeaseBugsTest {
 
-  private static final int MAX_SEEDS = 300;
-
   @ParameterizedTest
   @CsvSource({
-    "NEW_LEADER_GRANTS_AT_ONCE, 2",
-    "HOLDER_COUNTS_FROM_THE_REPLY, 13",
-    "SILENCE_IS_FORGOTTEN, 2",
-    "COUNTER_IS_FORGOTTEN, 1",
+    "NEW_LEADER_GRANTS_AT_ONCE, 'join,suspension', 1",
+    "HOLDER_COUNTS_FROM_THE_REPLY, 'pause,partition', 1",
+    "SILENCE_IS_FORGOTTEN, '', 1",
+    "COUNTER_IS_FORGOTTEN, 'crash,join', 1",
   })
-  void simulationDetectsPlantedBug(PlantedLeaseBug bug, long first) {
+  void simulationDetectsPlantedBug(PlantedLeaseBug bug, String faults, long first) {
     Codec codec = new KryoCodec(Schemas.all());
-    long seed = first - 1;
-    Optional<String> found = Optional.empty();
-    while (found.isEmpty() && seed < MAX_SEEDS) {
-      found = violation(++seed, bug.filter(codec)).filter(text -> text.contains(bug.symptom));
-    }
-    System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
-
-    assertThat(found).as("seed %d with the bug", seed).isPresent();
-    assertThat(violation(seed, WorldFilter.NONE)).as("seed %d without the bug", seed).isEmpty();
+    LongFunction<RunConfig> config = seed -> SeedSearch.hectic(seed, faults, 4, 20);
+    SeedSearch.assertFound(
+        bug,
+        first,
+        seed ->
+            violation(config.apply(seed).with(bug.filter(codec)))
+                .filter(text -> text.contains(bug.symptom)),
+        seed -> violation(config.apply(seed)));
   }
 
-  private static Optional<String> violation(long seed, WorldFilter filter) {
-    return new LeasesRun(RunConfig.of(seed, EnumSet.allOf(FaultKind.class)).with(filter))
-        .run()
-        .violation();
+  private static Optional<String> violation(RunConfig config) {
+    return LeasesDriver.WORKLOAD.run(config).violation();
   }
 }
