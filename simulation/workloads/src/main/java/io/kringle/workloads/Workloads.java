@@ -14,8 +14,7 @@ import io.kringle.workloads.entities.EntitiesDriver;
 import io.kringle.workloads.leases.LeasesDriver;
 import io.kringle.workloads.pubsub.TopicsActivity;
 import io.kringle.workloads.pubsub.TopicsRun;
-import io.kringle.workloads.sagas.SagasActivity;
-import io.kringle.workloads.sagas.SagasRun;
+import io.kringle.workloads.sagas.SagasDriver;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsActivity;
 import io.kringle.workloads.tasks.TasksActivity;
@@ -35,7 +34,7 @@ public final class Workloads {
           LeasesDriver.PROVIDER,
           TopicsActivity.PROVIDER,
           StoreDriver.PROVIDER,
-          SagasActivity.PROVIDER,
+          SagasDriver.PROVIDER,
           TasksActivity.PROVIDER,
           TransactionsDriver.PROVIDER,
           EntitiesDriver.PROVIDER);
@@ -90,7 +89,7 @@ public final class Workloads {
           ExploreRun.WORKLOAD,
           LeasesDriver.WORKLOAD,
           LIFECYCLE,
-          SagasRun.WORKLOAD,
+          SagasDriver.WORKLOAD,
           TasksRun.WORKLOAD,
           StoreDriver.WORKLOAD,
           TopicsRun.WORKLOAD,

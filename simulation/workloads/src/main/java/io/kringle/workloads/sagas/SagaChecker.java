@@ -1,10 +1,9 @@
 package io.kringle.workloads.sagas;
 
+import io.kringle.SagaContext;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.SagaStatus.StepState;
-import io.kringle.common.Bytes;
-import io.kringle.sagas.protocol.ActionInput;
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks in a simulation that each finished saga has either taken full effect or been undone. It
@@ -56,6 +56,11 @@ final class SagaChecker {
 
     int starts;
     boolean mustExist;
+    long acknowledgedNanos = Long.MAX_VALUE;
+
+    /** A restore forgets effects that the external system remembers, so the saga must only end. */
+    boolean isRestored;
+
     boolean maySkip;
     boolean isChecked;
     String progress = "no status";
@@ -79,15 +84,28 @@ final class SagaChecker {
     return sagas.computeIfAbsent(id, none -> new History());
   }
 
-  static Bytes result(String id, String step) {
-    return Bytes.utf8(id + "/" + step);
+  static String result(String id, String step) {
+    return id + "/" + step;
   }
 
   void started(String id, boolean isNew) {
     History saga = of(id);
     saga.mustExist = true;
+    saga.acknowledgedNanos = Math.min(saga.acknowledgedNanos, context.now());
     saga.starts += isNew ? 1 : 0;
     require(saga.starts <= 1, id, "two calls started it");
+  }
+
+  /** Expects only those of the sagas so far that are in a backup which began at this time. */
+  void restoredFrom(long backupNanos, Stream<String> ids) {
+    ids.map(this::of)
+        .forEach(
+            saga -> {
+              saga.isRestored = true;
+              saga.mustExist = saga.acknowledgedNanos < backupNanos;
+              saga.acknowledgedNanos = saga.mustExist ? saga.acknowledgedNanos : Long.MAX_VALUE;
+              saga.starts = 0;
+            });
   }
 
   void skipping(String id) {
@@ -95,13 +113,16 @@ final class SagaChecker {
   }
 
   /** Checks what the handler of a step or compensation receives. */
-  void begun(ActionInput input, String step, boolean compensates) {
-    String id = input.id();
+  void begun(String input, SagaContext action, String step, boolean compensates) {
+    String id = action.id();
     History saga = of(id);
+    if (saga.isRestored) {
+      return;
+    }
     saga.mustExist = true;
-    saga.keys.add(input.key());
+    saga.keys.add(action.stepKey().replace(step, ""));
     require(saga.keys.size() == 1, id, "its idempotency key changed");
-    require(input.input().equals(Bytes.utf8(id)), id, "its input changed");
+    require(input.equals(id), id, "its input changed");
     require(
         compensates || saga.attempts.merge(step, 1, Integer::sum) <= MAX_ATTEMPTS,
         id,
@@ -109,7 +130,7 @@ final class SagaChecker {
     for (String earlier : STEPS.subList(0, STEPS.indexOf(step))) {
       require(
           saga.applied.contains(earlier)
-              && result(id, earlier).equals(input.results().getOrDefault(earlier, Bytes.EMPTY)),
+              && action.findResult(earlier, String.class).equals(Optional.of(result(id, earlier))),
           id,
           step + " ran without the result of " + earlier);
     }
@@ -154,6 +175,9 @@ final class SagaChecker {
       return;
     }
     saga.isChecked = true;
+    if (saga.isRestored) {
+      return;
+    }
     SagaState state = found.get().state();
     context.count(
         state == SagaState.COMPLETED ? COMPLETED : state == SagaState.STUCK ? STUCK : COMPENSATED,

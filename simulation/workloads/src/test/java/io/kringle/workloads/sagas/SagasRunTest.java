@@ -22,6 +22,7 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.storage.table.Change;
+import io.kringle.workloads.SeedSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,21 +31,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation of sagas passes for correct nodes, and finds planted bugs. */
 class SagasRunTest {
   private static final Codec CODEC = new KryoCodec(Schemas.all());
-  private static final int MAX_SEEDS = 20;
 
   private static RunResult run(long seed, WorldFilter filter) {
-    return new SagasRun(
-            RunConfig.of(seed, EnumSet.allOf(FaultKind.class))
-                .with(WorkloadOption.NODES, 4)
-                .with(WorkloadOption.SECONDS, 15)
-                .with(filter))
-        .run();
+    return SagasDriver.WORKLOAD.run(
+        RunConfig.of(seed, EnumSet.allOf(FaultKind.class))
+            .with(WorkloadOption.NODES, 4)
+            .with(WorkloadOption.SECONDS, 15)
+            .with(filter));
   }
 
   @Test
@@ -59,29 +59,24 @@ class SagasRunTest {
   @Test
   @Tag("long")
   void detectsCompensationInForwardOrder() {
-    assertFound("an earlier step was compensated before hotel", ForwardOrder::new);
+    assertFound("an earlier step was compensated before hotel", 1, ForwardOrder::new);
   }
 
   @Test
   @Tag("long")
   void detectsUncompensatedStepWithUnknownOutcome() {
-    assertFound("an earlier step was compensated before|is in effect", UnknownOutcomeIgnored::new);
+    assertFound(
+        "an earlier step was compensated before|is in effect", 1, UnknownOutcomeIgnored::new);
   }
 
-  private static void assertFound(String expected, UnaryOperator<ItemCollections> bug) {
+  private static void assertFound(String expected, long first, UnaryOperator<ItemCollections> bug) {
     WorldFilter filter =
         WorldFilter.NONE.overCollections((world, collections) -> bug.apply(collections));
-    long seed = 1;
-    Optional<String> found = run(seed, filter).violation();
-    while (found.isEmpty() && seed < MAX_SEEDS) {
-      found = run(++seed, filter).violation();
-    }
-    System.out.println("seed " + seed + " finds: " + found);
-
-    assertThat(found)
-        .as("seed %d with the bug", seed)
-        .hasValueSatisfying(violation -> assertThat(violation).containsPattern(expected));
-    assertThat(run(seed, WorldFilter.NONE).violation()).as("seed %d without it", seed).isEmpty();
+    SeedSearch.assertFound(
+        expected,
+        first,
+        seed -> run(seed, filter).violation().filter(Pattern.compile(expected).asPredicate()),
+        seed -> run(seed, WorldFilter.NONE).violation());
   }
 
   /** When the last step fails, the steps before it are compensated from first to last. */
