@@ -12,8 +12,7 @@ import io.kringle.workloads.blobs.BlobsWorkload;
 import io.kringle.workloads.caches.CachesDriver;
 import io.kringle.workloads.entities.EntitiesDriver;
 import io.kringle.workloads.leases.LeasesDriver;
-import io.kringle.workloads.pubsub.TopicsActivity;
-import io.kringle.workloads.pubsub.TopicsRun;
+import io.kringle.workloads.pubsub.TopicsDriver;
 import io.kringle.workloads.sagas.SagasDriver;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsActivity;
@@ -32,7 +31,7 @@ public final class Workloads {
           CachesDriver.PROVIDER,
           CallsActivity.PROVIDER,
           LeasesDriver.PROVIDER,
-          TopicsActivity.PROVIDER,
+          TopicsDriver.PROVIDER,
           StoreDriver.PROVIDER,
           SagasDriver.PROVIDER,
           TasksActivity.PROVIDER,
@@ -92,7 +91,7 @@ public final class Workloads {
           SagasDriver.WORKLOAD,
           TasksRun.WORKLOAD,
           StoreDriver.WORKLOAD,
-          TopicsRun.WORKLOAD,
+          TopicsDriver.WORKLOAD,
           TransactionsDriver.WORKLOAD);
 
   private Workloads() {}

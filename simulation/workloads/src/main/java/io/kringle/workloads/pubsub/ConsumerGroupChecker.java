@@ -1,8 +1,6 @@
 package io.kringle.workloads.pubsub;
 
-import io.kringle.common.Result;
-import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.TopicOperations;
+import io.kringle.TopicMessage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,7 +18,7 @@ final class ConsumerGroupChecker {
   private final String topic;
   private final String name;
   private final boolean isPoisoned;
-  private final Set<Long> acknowledged = new HashSet<>();
+  private final Set<String> acknowledged = new HashSet<>();
   private final TreeMap<Long, String> letters = new TreeMap<>();
   private OptionalLong since = OptionalLong.empty();
 
@@ -45,8 +43,8 @@ final class ConsumerGroupChecker {
     }
   }
 
-  void acknowledged(long number) {
-    checker.acknowledgedByMember(!acknowledged.add(number));
+  void acknowledged(String text) {
+    checker.acknowledgedByMember(!acknowledged.add(text));
   }
 
   boolean isPoisoned() {
@@ -57,18 +55,15 @@ final class ConsumerGroupChecker {
     return isPoisoned && TopicsChecker.isPoison(text);
   }
 
-  void readLetters(TopicOperations topics) {
-    if (isPoisoned) {
-      long last = letters.isEmpty() ? 0 : letters.lastKey();
-      topics.read(new GroupName(topic, name).deadLetters(), last, this::read);
-    }
+  /** Returns the number of the last dead letter that is known. */
+  long lastLetter() {
+    return letters.isEmpty() ? 0 : letters.lastKey();
   }
 
-  private void read(Result<List<TopicOperations.Event>> page) {
-    List<TopicOperations.Event> found =
-        page.fold(some -> some, failure -> List.<TopicOperations.Event>of());
-    for (TopicOperations.Event letter : found) {
-      String text = letter.payload().toUtf8();
+  void readLetters(List<TopicMessage> found) {
+
+    for (TopicMessage letter : found) {
+      String text = letter.text();
       if (letters.containsKey(letter.sequence())) {
         continue;
       }
@@ -76,7 +71,8 @@ final class ConsumerGroupChecker {
         checker.duplicated(letter.sequence(), "the dead letters of " + this);
       }
       letters.put(letter.sequence(), text);
-      acknowledged.add(checker.deadLettered(text, toString()));
+      checker.deadLettered(text, toString());
+      acknowledged.add(text);
     }
   }
 

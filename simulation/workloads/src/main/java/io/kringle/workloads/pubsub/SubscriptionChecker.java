@@ -1,42 +1,47 @@
 package io.kringle.workloads.pubsub;
 
+import io.kringle.KringleException;
 import io.kringle.MissedMessages;
-import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
-import io.kringle.pubsub.TopicOperations.Event;
-import io.kringle.pubsub.TopicOperations.Subscriber;
-import io.kringle.pubsub.TopicOperations.Subscription;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
+import io.kringle.node.NodeStack;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Checks the messages that one simulated subscription receives until its node stops. The
  * subscription must receive every sequence number from its first, once and in order. It may miss
  * messages that are no longer retained, if it is notified.
  */
-final class SubscriptionChecker implements Subscriber {
+final class SubscriptionChecker implements TopicHandler {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
   private static final Duration MAX_WORK = Duration.ofMillis(300);
   private static final Duration MAX_THOUGHT = Duration.ofSeconds(3);
   private static final double REFUSES = 0.3;
   private static final double DECIDES_LATER = 0.3;
 
-  private final RunContext context;
+  private final RingContext context;
   private final TopicsChecker checker;
   private final String name;
   private final Cursor place;
-  private final SimulatedProcess<StackNode> process;
-  private final StackNode node;
+  private final Application node;
+  private final NodeStack instance;
   private final boolean slow;
   private final Set<Long> heard = new HashSet<>();
-  private Optional<Subscription> subscription = Optional.empty();
+  private Optional<TopicSubscription> subscription = Optional.empty();
+
+  /** The calls of the handler that precede the confirmation of a durable subscription. */
+  private final List<Runnable> early = new ArrayList<>();
+
   private long confirmedAt;
   private long first;
   private long next;
@@ -51,6 +56,9 @@ final class SubscriptionChecker implements Subscriber {
     private final Optional<Integer> kept;
     private final boolean durable;
     private long covered = -1;
+
+    /** Whether the ring was restored, which may take the position back. */
+    boolean isRestored;
 
     /** {@code kept} is the retention limit of the topic in messages, if it has a low one. */
     Cursor(String topic, Optional<Integer> kept, boolean durable) {
@@ -69,24 +77,24 @@ final class SubscriptionChecker implements Subscriber {
   }
 
   SubscriptionChecker(
-      RunContext context,
+      RingContext context,
       TopicsChecker checker,
       String name,
       Cursor place,
-      SimulatedProcess<StackNode> process,
+      Application node,
       boolean slow) {
     this.context = context;
     this.checker = checker;
     this.name = name;
     this.place = place;
-    this.process = process;
-    this.node = process.runningNode();
+    this.node = node;
+    instance = node.machine().stack();
     this.slow = slow;
   }
 
-  /** Returns whether the subscription has not ended, and its node has not restarted. */
+  /** Returns whether the subscription has not ended, and its process runs. */
   boolean isAlive() {
-    return !over && process.runs(node);
+    return !over && node.isRunning();
   }
 
   boolean isConfirmed() {
@@ -102,14 +110,17 @@ final class SubscriptionChecker implements Subscriber {
     return first;
   }
 
-  void confirmed(Subscription begun) {
+  void confirmed(TopicSubscription begun) {
     subscription = Optional.of(begun);
     confirmedAt = context.now();
-    first = begun.next();
-    if (place.covered < 0) {
+    first = begun.first();
+    if (place.covered < 0 || (place.isRestored && place.covered >= first)) {
       place.covered = first - 1;
     }
+    place.isRestored = false;
     next = place.durable ? Math.min(first, place.covered + 1) : first;
+    early.forEach(Runnable::run);
+    early.clear();
   }
 
   void failed() {
@@ -118,37 +129,40 @@ final class SubscriptionChecker implements Subscriber {
 
   /** Unsubscribes. No message may arrive after the confirmation. */
   void cancel() {
-    subscription.ifPresent(begun -> begun.cancel(() -> over = true));
+    subscription.ifPresent(begun -> context.onSuccess(begun.cancel(), done -> over = true));
   }
 
   @Override
-  public void received(Event event, Runnable done) {
-    received(event);
-    if (slow) {
-      later(context.random().between(MIN_WORK, MAX_WORK), done);
+  public CompletionStage<?> accept(TopicMessage message) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    whenConfirmed(
+        () -> {
+          received(message);
+          if (slow) {
+            node.after(context.random().between(MIN_WORK, MAX_WORK), () -> done.complete(true));
+          } else {
+            done.complete(true);
+          }
+        });
+    return done;
+  }
+
+  private void whenConfirmed(Runnable call) {
+    if (isConfirmed()) {
+      call.run();
     } else {
-      done.run();
+      early.add(call);
     }
   }
 
-  private void later(Duration delay, Runnable task) {
-    context.after(
-        delay,
-        () -> {
-          if (isAlive()) {
-            task.run();
-          }
-        });
-  }
-
   @Override
-  public void received(Event event) {
+  public void received(TopicMessage event) {
     long number = event.sequence();
-    if (over || !isConfirmed()) {
+    if (over) {
       context.fail("message %d reached %s after it unsubscribed".formatted(number, this));
       return;
     }
-    checker.delivered(place.topic, number, event.payload().toUtf8(), confirmedAt);
+    checker.delivered(place.topic, number, event.text(), confirmedAt);
     if (!heard.add(number)) {
       checker.duplicated(number, toString());
     } else if (number < next) {
@@ -172,6 +186,10 @@ final class SubscriptionChecker implements Subscriber {
    */
   @Override
   public void missed(MissedMessages missed) {
+    whenConfirmed(() -> checkGap(missed));
+  }
+
+  private void checkGap(MissedMessages missed) {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
       context.fail(
@@ -186,27 +204,30 @@ final class SubscriptionChecker implements Subscriber {
   }
 
   @Override
-  public void ended(Failure reason) {
+  public void ended(KringleException reason) {
     over = true;
-    if (!place.durable) {
+    // A node that restarts within its process may be unable to subscribe again.
+    if (!place.durable && node.isRunning() && node.machine().stack().equals(instance)) {
       context.fail(this + " was ended: " + reason);
     }
   }
 
   @Override
-  public void offered(Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
+  public CompletionStage<Optional<byte[]>> offered(TopicMessage offer) {
+    CompletableFuture<Optional<byte[]>> decision = new CompletableFuture<>();
+    Runnable take =
+        () -> {
+          checker.handled(offer.text());
+          decision.complete(Optional.of(offer.payload()));
+        };
     if (context.random().chance(REFUSES)) {
-      decide.accept(Result.failed(Failure.Kind.REFUSED, "busy"));
+      decision.complete(Optional.empty());
     } else if (context.random().chance(DECIDES_LATER)) {
-      later(context.random().between(MIN_WORK, MAX_THOUGHT), () -> accept(event, decide));
+      node.after(context.random().between(MIN_WORK, MAX_THOUGHT), take);
     } else {
-      accept(event, decide);
+      take.run();
     }
-  }
-
-  private void accept(Event event, Consumer<Result<Bytes>> decide) {
-    checker.handled(event.payload().toUtf8());
-    decide.accept(Result.ok(event.payload()));
+    return decision;
   }
 
   void check() {
@@ -227,6 +248,6 @@ final class SubscriptionChecker implements Subscriber {
 
   @Override
   public String toString() {
-    return "%s of %s at node %d".formatted(name, place.topic, process.number());
+    return "%s of %s on %s".formatted(name, place.topic, node);
   }
 }

@@ -4,7 +4,6 @@ import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +82,7 @@ final class TopicsChecker {
   private final Map<String, Long> numbers = new HashMap<>();
   private final List<Publication> publications = new ArrayList<>();
   private final Map<String, Publication> byText = new HashMap<>();
-  private final Set<String> isAcknowledged = new HashSet<>();
+  private final Map<String, Long> acknowledgedNanos = new HashMap<>();
 
   /** By text, the number of publish attempts that did not definitely fail. */
   private final Map<String, Integer> mayBePublished = new HashMap<>();
@@ -120,14 +119,20 @@ final class TopicsChecker {
   }
 
   void acknowledged(Publication publication, long number) {
-    context.count(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
+    context.count(
+        PUBLISHED,
+        acknowledgedNanos.putIfAbsent(publication.text(), context.now()) == null ? 1 : 0);
     seen(publication.topic(), number, publication.text());
   }
 
-  /** Forgets all sequence numbers, because a restored ring uses the latest of them again. */
-  void forgetNumbers() {
-    topics.clear();
-    numbers.clear();
+  /**
+   * Forgets the messages that a backup which began at this time may lack. The restored ring uses
+   * their numbers again.
+   */
+  void restoredFrom(long backupNanos) {
+    acknowledgedNanos.values().removeIf(nanos -> nanos >= backupNanos);
+    numbers.keySet().retainAll(acknowledgedNanos.keySet());
+    topics.values().forEach(known -> known.values().retainAll(acknowledgedNanos.keySet()));
   }
 
   long last(String topic) {
@@ -210,22 +215,20 @@ final class TopicsChecker {
     context.count(HANDLED_AGAIN, again ? 1 : 0);
   }
 
-  /** Records a dead letter, and returns its number in the original topic. */
-  long deadLettered(String text, String group) {
+  /** Checks a dead letter. */
+  void deadLettered(String text, String group) {
     context.count(DEAD_LETTERS);
-    Long number = numbers.get(text);
-    if (number == null || !isPoison(text)) {
+    if (!numbers.containsKey(text) || !isPoison(text)) {
       context.fail(
           "consumer group %s moved the message '%s' to its dead-letter topic, although the simulation did not make that message fail"
               .formatted(group, text));
     }
-    return number == null ? 0 : number;
   }
 
-  /** Counts the messages published after {@code since} whose numbers are not in the set. */
-  long unseen(String topic, long since, Set<Long> numbersSeen) {
+  /** Counts the messages published after {@code since} whose texts are not in the set. */
+  long unseen(String topic, long since, Set<String> seen) {
     return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
-        .filter(each -> !numbersSeen.contains(each.getKey()))
+        .filter(each -> !seen.contains(each.getValue()))
         .map(each -> byText.get(each.getValue()))
         .filter(publication -> publication != null && publication.at() > since)
         .count();
@@ -237,7 +240,6 @@ final class TopicsChecker {
     private final boolean idempotent;
     private int handled;
     private boolean isUnhandled;
-    private boolean answered;
 
     private Offered(String text, int acceptors, boolean idempotent) {
       this.text = text;
@@ -269,13 +271,9 @@ final class TopicsChecker {
     }
   }
 
-  /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
-  void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
-    if (offered.answered) {
-      context.fail(
-          "the sender of the anycast '" + offered.text + "' got two responses instead of one");
-    }
-    offered.answered = true;
+  /** Records the failure of an anycast. {@code isUnhandled} means that it had no effect. */
+  void anycastFailed(Offered offered, boolean isUnhandled, boolean wasRefused) {
+
     offered.isUnhandled = isUnhandled;
     context.count(NO_ACCEPTOR, wasRefused ? 1 : 0);
   }

@@ -1,13 +1,9 @@
 package io.kringle.workloads.pubsub;
 
 import io.kringle.SubscribeOptions;
-import io.kringle.common.Result;
-import io.kringle.pubsub.TopicOperations.Subscription;
-import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,25 +20,24 @@ final class TopicsSubscriber {
   private static final double IS_SLOW = 0.3;
 
   private final int number;
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
+  private final RingContext context;
   private final TopicsChecker checker;
   private final SubscriptionChecker.Cursor place;
   private final SubscribeOptions options;
   private final boolean slow;
   private final List<SubscriptionChecker> spans = new ArrayList<>();
+  private Optional<SimulatedMachine> machine = Optional.empty();
   private Optional<SubscriptionChecker> present = Optional.empty();
 
   TopicsSubscriber(
       int number,
-      RunContext context,
-      SimulatedCluster<StackNode> ring,
+      RingContext context,
       TopicsChecker checker,
       SubscriptionChecker.Cursor place,
       SubscribeOptions options) {
     this.number = number;
     this.context = context;
-    this.ring = ring;
+
     this.checker = checker;
     this.place = place;
     this.options = options;
@@ -58,7 +53,7 @@ final class TopicsSubscriber {
     Optional<SubscriptionChecker> alive = present.filter(SubscriptionChecker::isAlive);
     if (alive.isEmpty()) {
       home().ifPresent(this::subscribe);
-    } else if (!ring.haveFaultsEnded()
+    } else if (!context.haveFaultsEnded()
         && alive.get().isConfirmed()
         && context.random().chance(LEAVES)) {
       leave(alive.get());
@@ -77,38 +72,32 @@ final class TopicsSubscriber {
     }
   }
 
-  private Optional<SimulatedProcess<StackNode>> home() {
-    return place.isDurable()
-        ? ring.anyCaller()
-        : Optional.of(fixedHome()).filter(ring.callers()::contains);
+  /** A subscriber that is not durable stays on its machine, for as long as that is in the ring. */
+  private Optional<Application> home() {
+    if (place.isDurable() || machine.filter(context.fleet().all()::contains).isEmpty()) {
+      machine = context.anyCaller().map(Application::machine);
+    }
+    return machine.flatMap(SimulatedMachine::running).filter(context.fleet().callers()::contains);
   }
 
-  /** Half of the subscribers run on a client node, if there are any. */
-  private SimulatedProcess<StackNode> fixedHome() {
-    List<SimulatedProcess<StackNode>> clients = ring.clients();
-    boolean isOnClient = !clients.isEmpty() && number / 2 % 2 == 0;
-    return isOnClient
-        ? clients.get(number / 3 % clients.size())
-        : ring.members().get(number % ring.founded());
-  }
-
-  private void subscribe(SimulatedProcess<StackNode> at) {
+  private void subscribe(Application at) {
     SubscriptionChecker span =
         new SubscriptionChecker(context, checker, "subscriber " + number, place, at, slow);
     spans.add(span);
     present = Optional.of(span);
-    at.runningNode()
-        .layer(TopicsLayer.class)
-        .topics()
-        .subscribe(place.topic(), span, options, done -> subscribed(span, done));
+    context.follow(
+        at,
+        "a subscription",
+        at.kringle().topics().subscribe(place.topic(), span, options),
+        span::confirmed,
+        failure -> span.failed());
   }
 
-  private static void subscribed(SubscriptionChecker span, Result<Subscription> done) {
-    if (done instanceof Result.Ok<Subscription> ok) {
-      span.confirmed(ok.value());
-    } else {
-      span.failed();
-    }
+  /** Checks the subscriptions to a ring that is destroyed, and forgets them. */
+  void ringDestroyed() {
+    check();
+    spans.clear();
+    place.isRestored = true;
   }
 
   /** Returns whether the current subscription has caught up. */

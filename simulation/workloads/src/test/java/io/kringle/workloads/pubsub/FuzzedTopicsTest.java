@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 class FuzzedTopicsTest {
   private static FuzzedRun run() {
     return (seed, filter) ->
-        new TopicsRun(
+        TopicsDriver.WORKLOAD
+            .run(
                 RunConfig.of(seed, Set.of())
                     .with(filter)
                     .with(WorkloadOption.NODES, 4)
                     .with(WorkloadOption.SECONDS, 60)
-                    .with(TopicsRun.MESSAGES, 600))
-            .run()
+                    .with(TopicsDriver.MESSAGES, 600))
             .violation();
   }
 

@@ -1,18 +1,14 @@
 package io.kringle.workloads.pubsub;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.sim.FaultKind;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.workloads.ForgetfulMerge;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
-import java.util.EnumSet;
+import io.kringle.workloads.SeedSearch;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,18 +19,19 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 class PlantedTopicBugsTest {
-  private static final int MAX_SEEDS = 2_000;
 
   enum Planted {
-    GAP_CHECK_FORGOTTEN(3),
-    SEQUENCE_RESTARTED(3),
-    CONFIRMED_TOO_EARLY(7),
-    ACCEPTOR_NOT_REMEMBERED(3),
-    ITEMS_FORGOTTEN_IN_A_MERGE(2);
+    GAP_CHECK_FORGOTTEN(1, ""),
+    SEQUENCE_RESTARTED(1, "crash"),
+    CONFIRMED_TOO_EARLY(1, "crash"),
+    ACCEPTOR_NOT_REMEMBERED(1, ""),
+    ITEMS_FORGOTTEN_IN_A_MERGE(1, "drain");
 
     private final long first;
+    private final String faults;
 
-    Planted(long first) {
+    Planted(long first, String faults) {
+      this.faults = faults;
       this.first = first;
     }
 
@@ -59,31 +56,21 @@ class PlantedTopicBugsTest {
     }
   }
 
-  private static RunResult run(long seed, WorldFilter filter) {
-    return new TopicsRun(
-            RunConfig.of(seed, EnumSet.complementOf(EnumSet.of(FaultKind.POISON)))
-                .with(WorkloadOption.CLIENT_NODES, 0)
-                .with(filter))
-        .run();
-  }
-
-  private static long harmDone(long seed, Planted bug) {
-    Codec codec = new KryoCodec(Schemas.all());
-    return bug.harmDone(run(seed, bug.filter(codec)));
+  private static RunResult run(long seed, Planted bug, WorldFilter filter) {
+    return TopicsDriver.WORKLOAD.run(SeedSearch.hectic(seed, bug.faults, 5, 12).with(filter));
   }
 
   @ParameterizedTest
   @EnumSource
   void simulationDetectsPlantedBug(Planted bug) {
-    long seed = bug.first;
-    long harm = harmDone(seed, bug);
-    while (harm == 0 && seed < MAX_SEEDS) {
-      seed++;
-      harm = harmDone(seed, bug);
-    }
-    System.out.println(bug + " is found by seed " + seed);
-    assertThat(harm).as("seed %d with it", seed).isPositive();
-    RunResult without = run(seed, WorldFilter.NONE);
-    assertThat(without.violation()).as("seed %d without it", seed).isEmpty();
+    Codec codec = new KryoCodec(Schemas.all());
+    SeedSearch.assertFound(
+        bug,
+        bug.first,
+        seed ->
+            Optional.of(run(seed, bug, bug.filter(codec)))
+                .filter(result -> bug.harmDone(result) > 0)
+                .flatMap(RunResult::violation),
+        seed -> run(seed, bug, WorldFilter.NONE).violation());
   }
 }

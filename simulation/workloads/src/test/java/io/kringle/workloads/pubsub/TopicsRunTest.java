@@ -43,7 +43,7 @@ class TopicsRunTest {
   }
 
   private static RunResult run(RunConfig config) {
-    return new TopicsRun(config).run();
+    return TopicsDriver.WORKLOAD.run(config);
   }
 
   /** A small ring with as many faults as a usual run has. */
@@ -60,7 +60,7 @@ class TopicsRunTest {
   void survivingSubscriberGetsEachMessageOnceInOrder() {
     int seeds = TestSize.of(8, 20);
     SeedRuns report =
-        SeedRuns.run(TopicsRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(TopicsDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(50L * seeds);
@@ -171,14 +171,14 @@ class TopicsRunTest {
     RunResult one = briefRun(5);
     RunResult same = briefRun(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(briefRun(6).traceHash());
-    assertThat(TopicsRun.WORKLOAD.figures())
+    assertThat(TopicsDriver.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
 
   @Test
   void deliveryLatencyIsLowWithoutFaults() {
     SeedRuns report =
-        SeedRuns.run(TopicsRun.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
+        SeedRuns.run(TopicsDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(TopicsChecker.DELIVERY_P99.of(report.measurements())).isLessThan(1_500);
     assertThat(report.measurements().count(TopicsChecker.HANDLED)).isPositive();
