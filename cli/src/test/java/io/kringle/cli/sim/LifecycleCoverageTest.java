@@ -13,14 +13,7 @@ final class LifecycleCoverageTest {
   void workloadCoversEveryFeatureThatStoresData() {
     List<String> drivers =
         Workloads.DRIVERS.stream()
-            .map(
-                provider ->
-                    provider
-                        .factory()
-                        .getClass()
-                        .getNestHost()
-                        .getSimpleName()
-                        .replace("Activity", "Driver"))
+            .map(provider -> provider.factory().getClass().getNestHost().getSimpleName())
             .toList();
 
     assertThat(Features.all())

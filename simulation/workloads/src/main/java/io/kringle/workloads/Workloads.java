@@ -15,9 +15,8 @@ import io.kringle.workloads.leases.LeasesDriver;
 import io.kringle.workloads.pubsub.TopicsDriver;
 import io.kringle.workloads.sagas.SagasDriver;
 import io.kringle.workloads.store.StoreDriver;
-import io.kringle.workloads.tasks.CallsActivity;
-import io.kringle.workloads.tasks.TasksActivity;
-import io.kringle.workloads.tasks.TasksRun;
+import io.kringle.workloads.tasks.CallsDriver;
+import io.kringle.workloads.tasks.TasksDriver;
 import io.kringle.workloads.transactions.TransactionsDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +28,12 @@ public final class Workloads {
       List.of(
           BlobsDriver.PROVIDER,
           CachesDriver.PROVIDER,
-          CallsActivity.PROVIDER,
+          CallsDriver.PROVIDER,
           LeasesDriver.PROVIDER,
           TopicsDriver.PROVIDER,
           StoreDriver.PROVIDER,
           SagasDriver.PROVIDER,
-          TasksActivity.PROVIDER,
+          TasksDriver.PROVIDER,
           TransactionsDriver.PROVIDER,
           EntitiesDriver.PROVIDER);
 
@@ -89,7 +88,7 @@ public final class Workloads {
           LeasesDriver.WORKLOAD,
           LIFECYCLE,
           SagasDriver.WORKLOAD,
-          TasksRun.WORKLOAD,
+          TasksDriver.WORKLOAD,
           StoreDriver.WORKLOAD,
           TopicsDriver.WORKLOAD,
           TransactionsDriver.WORKLOAD);

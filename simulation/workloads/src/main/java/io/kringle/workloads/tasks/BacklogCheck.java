@@ -1,27 +1,24 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.EnqueuedTask;
+import io.kringle.KringleFuture;
+import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
+import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
-import io.kringle.common.Bytes;
-import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
-import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskPerformer;
-import io.kringle.tasks.TaskPerformer.Outcome;
-import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.protocol.Tasks;
-import io.kringle.testkit.Simulation;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Checks in a simulation that a queue with a backlog starts its tasks in order and fairly. The
@@ -39,25 +36,19 @@ final class BacklogCheck {
   /** Two rounds of the weights 8 and 4, in which the tenants a and b of priority 1 alternate. */
   private static final String FAIR_ORDER = "00000000abab00000000aaaa";
 
-  private final Simulation simulation;
+  private final RingContext context;
   private final SeededRandom random;
-  private final SimulatedCluster<StackNode> ring;
 
   /** Whether a request failed, so that the contents of a queue are unknown. */
   private boolean isInconclusive;
 
-  BacklogCheck(RunContext context, SimulatedCluster<StackNode> ring) {
-    this.simulation = context.simulation();
-    this.random = context.random();
-    this.ring = ring;
+  BacklogCheck(RingContext context) {
+    this.context = context;
+    random = context.random();
   }
 
   Optional<String> violation() {
     return order().or(this::fairness).or(this::rate).filter(found -> !isInconclusive);
-  }
-
-  private Tasks anyQueues() {
-    return ring.anyAwakeNode().layer(Tasks.class);
   }
 
   private Optional<String> order() {
@@ -78,7 +69,7 @@ final class BacklogCheck {
     add("fairness", "a", TaskOptions.DEFAULT.tenant("a"), 6);
     add("fairness", "b", TaskOptions.DEFAULT.tenant("b"), 2);
     add("fairness", "0", TaskOptions.DEFAULT.priority(0), 16);
-    List<Long> terms = terms(ring);
+    List<Long> terms = terms(context.fleet());
     SlowWorker worker = new SlowWorker();
     worker.start("fairness");
     worker.await(FAIR_ORDER.length());
@@ -87,20 +78,20 @@ final class BacklogCheck {
     return unless(
         order.equals(FAIR_ORDER)
             || order.equals(FAIR_ORDER.replace("abab", "baba"))
-            || !terms.equals(terms(ring)),
+            || !terms.equals(terms(context.fleet())),
         "priorities and tenants were served in the wrong order: " + order);
   }
 
   private Optional<String> rate() {
     int rate = random.between(2, BACKLOG);
     QueueLimits limits = QueueLimits.NONE.withRate(rate, RATE_PERIOD);
-    this.<Boolean>call(done -> anyQueues().limit("rate", limits, done));
+    call("rate", queue -> queue.limit(limits));
     add("rate", "task", TaskOptions.DEFAULT, 2 * rate + 1);
     SlowWorker worker = new SlowWorker();
     worker.start("rate");
-    simulation.run(RATE_PERIOD.multipliedBy(9).dividedBy(10));
+    context.sleep(RATE_PERIOD.multipliedBy(9).dividedBy(10));
     int first = worker.started.size();
-    simulation.run(RATE_PERIOD);
+    context.sleep(RATE_PERIOD);
     int second = worker.started.size() - first;
     return unless(
         first == rate && second == rate,
@@ -113,51 +104,52 @@ final class BacklogCheck {
   }
 
   /** Returns the terms of all replicas, which change with any leader. */
-  static List<Long> terms(SimulatedCluster<StackNode> ring) {
+  static List<Long> terms(Fleet ring) {
     return ring.up().stream()
-        .flatMap(process -> process.runningNode().arcs().stream())
+        .flatMap(process -> process.arcs().stream())
         .map(ArcStatus::term)
         .toList();
   }
 
   private void add(String queue, String body, TaskOptions options, int count) {
     for (int i = 0; i < count; i++) {
-      this.<EnqueuedTask>call(done -> anyQueues().enqueue(queue, Bytes.utf8(body), options, done));
+      call(queue, api -> api.enqueue(body, options));
     }
   }
 
-  private <T> void call(Consumer<Consumer<Result<T>>> request) {
-    List<Result<T>> results = new ArrayList<>();
-    request.accept(results::add);
-    simulation.runUntil(() -> !results.isEmpty(), TIMEOUT);
-    isInconclusive |= results.isEmpty() || results.get(0) instanceof Result.Failed<T>;
+  private void call(String queue, Function<KringleQueue<String>, KringleFuture<?>> request) {
+    Application node = context.anyCaller().orElseThrow();
+    isInconclusive |=
+        context
+            .ask(
+                node,
+                request
+                    .apply(node.kringle().tasks().queue(queue, String.class))
+                    .thenApply(any -> true))
+            .isEmpty();
   }
 
   /** Runs one task at a time, and records the bodies of the tasks in the order of their starts. */
-  private final class SlowWorker implements TaskPerformer {
+  private final class SlowWorker {
     final List<String> started = new ArrayList<>();
     private final Set<String> ids = new LinkedHashSet<>();
-    private final StackNode node = ring.anyAwakeNode();
+    private final Application node = context.anyCaller().orElseThrow();
 
     void start(String queue) {
-      node.layer(Tasks.class).work(queue, 1, this);
+      var unused = node.kringle().tasks().queue(queue, String.class).workAsync(this::perform, 1);
     }
 
     void await(int count) {
-      simulation.runUntil(() -> started.size() >= count, TIMEOUT);
+      var unused = context.runUntil(() -> started.size() >= count, TIMEOUT);
     }
 
-    @Override
-    public void perform(Run run, Consumer<Outcome> done) {
-      if (ids.add(run.id())) {
-        started.add(run.body().toUtf8());
+    private CompletionStage<Optional<?>> perform(String body, TaskContext task) {
+      if (ids.add(task.key())) {
+        started.add(body);
       }
-      node.after(
-          random.between(MIN_RUN_TIME, MAX_RUN_TIME),
-          () -> done.accept(new Outcome.Done(Optional.empty())));
+      CompletableFuture<Optional<?>> done = new CompletableFuture<>();
+      node.after(random.between(MIN_RUN_TIME, MAX_RUN_TIME), () -> done.complete(Optional.empty()));
+      return done;
     }
-
-    @Override
-    public void revoked(Run run) {}
   }
 }

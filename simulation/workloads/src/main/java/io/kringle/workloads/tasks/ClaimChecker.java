@@ -2,12 +2,14 @@ package io.kringle.workloads.tasks;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.World;
 import io.kringle.sim.ForwardingCollections;
+import io.kringle.storage.table.Change;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -52,18 +54,26 @@ final class ClaimChecker extends ForwardingCollections {
     isFinishing =
         request instanceof TaskMessage.ReportResults
             || request instanceof TaskMessage.CancelOrRetry;
-    super.pass(handler, collection, request, answer);
+    super.pass(handler, collection, request, answer.andThen(this::answered));
     isFinishing = false;
   }
 
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
-    if (!isFinishing) {
+    if (!isFinishing && CollectionKind.of(collection).equals(CollectionKind.TASKS)) {
       change
           .removed()
           .forEach(key -> item(collection, key).ifPresent(item -> removed(collection, item)));
     }
     return super.change(collection, change, done);
+  }
+
+  private void answered(Message response) {
+    if (response instanceof TaskMessage.PollResponse poll) {
+      poll.assignments()
+          .forEach(
+              each -> checker.retries.assigned(each.token(), each.body().toUtf8(), each.attempt()));
+    }
   }
 
   private void removed(Id collection, Bytes item) {

@@ -1,92 +1,110 @@
 package io.kringle.workloads.tasks;
 
-import static io.kringle.sim.Results.ifOk;
-
-import io.kringle.calls.messages.ServiceResponse;
-import io.kringle.calls.protocol.IdempotencyStore;
-import io.kringle.common.Bytes;
-import io.kringle.common.Result;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.CallOptions;
+import io.kringle.KringleService;
+import io.kringle.ServiceException;
+import io.kringle.sim.Figure;
+import io.kringle.sim.fleet.Acknowledged;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Sends each idempotent request to several simulated nodes, and checks that it is handled once. */
+/**
+ * A deduplicated service in a simulation. Each request must be handled once, and all its copies
+ * must get the same response.
+ */
 final class IdempotencyChecker {
-  private static final IdempotencyStore.Memory MEMORY =
-      new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
+  static final Figure ANSWERED = Figure.total("calls", "deduplicated calls with a response");
+
+  private static final Duration WINDOW = Duration.ofDays(1);
+  private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(10));
   private static final Duration SOONEST = Duration.ofMillis(1);
   private static final Duration MAX_DURATION = Duration.ofMillis(300);
-  private static final int KEYS = 3;
 
-  /** The mean number of copies of a request. */
-  private static final int TIMES = 3;
+  /** The requests that have a response. */
+  final Acknowledged answered;
 
-  private final RunContext context;
-  private final Map<String, Integer> handled = new HashMap<>();
-  private final Map<String, ServiceResponse> answers = new HashMap<>();
-  private int calls;
+  private final RingContext context;
+  private final String name;
+  private final Set<String> handled = new HashSet<>();
+  private final Map<String, String> responses = new HashMap<>();
 
-  IdempotencyChecker(RunContext context) {
+  IdempotencyChecker(RingContext context, String name) {
     this.context = context;
+    this.name = name;
+    answered = new Acknowledged(context, "responses of calls cannot be repeated");
   }
 
-  /** Sends the next request, or a late copy of an earlier one. */
-  void call(StackNode node) {
-    int number = Math.max(0, ++calls / TIMES - context.random().between(0, TIMES));
-    call(node, "key " + number % KEYS, "call " + number, "call " + number);
+  private KringleService<String, String> service(Application node) {
+    return node.kringle().services().service(name, String.class, String.class);
   }
 
-  /** Gives one task in ten a side effect, keyed by the task id, which must happen once. */
-  void affect(StackNode node, Run run) {
-    String task = run.body().toUtf8();
-    // Only a node that serves calls deduplicates them, which a client does not.
-    if (task.endsWith("0") && !node.ring().self().isClient()) {
-      call(node, "effects", run.id(), "the effect of " + task);
+  /** A member owns keys from the moment at which it joins. */
+  void install(Application node) {
+    if (!node.isClient()) {
+      var unused =
+          service(node).deduplicated(WINDOW).handleAsync((request, call) -> handle(node, request));
     }
-  }
-
-  private void call(StackNode node, String key, String name, String request) {
-    node.layer(IdempotencyStore.class)
-        .once(
-            key,
-            name,
-            MEMORY,
-            given -> handle(node, request, given),
-            ifOk(answer -> answered(request, answer)));
-  }
-
-  private void handle(StackNode node, String request, Consumer<Result<ServiceResponse>> given) {
-    int times = handled.merge(request, 1, Integer::sum);
-    if (times > 1) {
-      context.fail(
-          request + " was handled " + times + " times, although the service deduplicates requests");
-    }
-    node.after(
-        context.random().between(SOONEST, MAX_DURATION),
-        () ->
-            given.accept(
-                Result.ok(
-                    new ServiceResponse(Bytes.utf8(request + ", " + times), errorCode(request)))));
   }
 
   /** One request in five ends with an expected error, which is replayed like a response. */
-  private static String errorCode(String request) {
-    return request.hashCode() % 5 == 0 ? "sold-out" : "";
+  private CompletionStage<String> handle(Application node, String request) {
+    if (!handled.add(request)) {
+      context.fail(request + " was handled twice, although the service deduplicates requests");
+    }
+    CompletableFuture<String> done = new CompletableFuture<>();
+    String response = "receipt-" + context.now();
+    node.after(
+        context.random().between(SOONEST, MAX_DURATION),
+        () -> {
+          if (request.hashCode() % 5 == 0) {
+            done.completeExceptionally(new ServiceException(response));
+          } else {
+            done.complete(response);
+          }
+        });
+    return done;
   }
 
-  private void answered(String request, ServiceResponse answer) {
-    ServiceResponse before = answers.putIfAbsent(request, answer);
-    if (before != null && !before.equals(answer)) {
-      context.fail(
-          request
-              + " got two different responses, although the service deduplicates requests: "
-              + before
-              + " and "
-              + answer);
-    }
+  /** Sends a request, which may be a copy, and runs a task if it gets a response. */
+  void call(Application node, String key, String request, Runnable then) {
+    Consumer<String> check =
+        response -> {
+          String before = responses.putIfAbsent(request, response);
+          if (before == null) {
+            context.count(ANSWERED);
+            answered.add(request);
+          } else if (!before.equals(response)) {
+            context.fail(
+                "%s got two different responses, although the service deduplicates requests: %s and %s"
+                    .formatted(request, before, response));
+          }
+          then.run();
+        };
+    context.follow(
+        node,
+        "a call",
+        service(node).call(key, request, OPTIONS.idempotencyKey(request)),
+        check,
+        failure -> {
+          if (failure instanceof ServiceException error) {
+            check.accept("the error " + error.code());
+          }
+        });
+  }
+
+  /** Forgets the requests that a backup which began at this time may lack. */
+  void restoredFrom(long backupNanos) {
+    answered.keepUntil(backupNanos);
+    Set<String> kept = new HashSet<>(answered.all());
+    handled.retainAll(kept);
+    responses.keySet().retainAll(kept);
   }
 }

@@ -1,9 +1,9 @@
 package io.kringle.workloads.tasks;
 
+import io.kringle.NonRetryableException;
+import io.kringle.RetryAfterException;
 import io.kringle.RetryPolicy;
 import io.kringle.sim.SeededRandom;
-import io.kringle.tasks.TaskPerformer.Outcome;
-import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,12 +31,16 @@ final class RetryChecker {
 
   private final Map<AttemptId, FailedAttempt> failures = new HashMap<>();
 
-  /** The tokens of the attempts that timed out, or that a leader has tried to reassign. */
-  private final Set<Long> discarded = new HashSet<>();
+  /**
+   * The attempts that timed out, that a leader has tried to reassign, or that preceded a restore.
+   */
+  private final Set<AttemptId> discarded = new HashSet<>();
+
+  private final Map<Long, AttemptId> byToken = new HashMap<>();
 
   private record AttemptId(String body, int number) {}
 
-  private record FailedAttempt(long token, Outcome.Failed outcome, long at) {}
+  private record FailedAttempt(RuntimeException outcome, long at) {}
 
   static RetryPolicy drawPolicy(SeededRandom random) {
     Duration initial = random.between(SOONEST, MAX_DELAY);
@@ -44,42 +48,50 @@ final class RetryChecker {
     return new RetryPolicy(initial, random.pick(FACTORS), max, random.pick(JITTERS));
   }
 
-  static Outcome drawFailure(SeededRandom random) {
-    boolean isFinal = random.chance(IS_FINAL);
-    Optional<Duration> delay =
-        !isFinal && random.chance(HAS_DELAY)
-            ? Optional.of(random.between(SOONEST, MAX_DELAY))
-            : Optional.empty();
-    return new Outcome.Failed("bad luck", isFinal, delay);
+  static RuntimeException drawFailure(SeededRandom random) {
+    if (random.chance(IS_FINAL)) {
+      return new NonRetryableException("bad luck");
+    }
+    return random.chance(HAS_DELAY)
+        ? new RetryAfterException("bad luck", random.between(SOONEST, MAX_DELAY))
+        : new IllegalStateException("bad luck");
   }
 
-  void failed(Run run, Outcome.Failed outcome, long now) {
-    failures.put(
-        new AttemptId(run.body().toUtf8(), run.attempt()),
-        new FailedAttempt(run.token(), outcome, now));
+  void failed(TaskRun run, RuntimeException outcome, long now) {
+    failures.put(new AttemptId(run.body(), run.attempt()), new FailedAttempt(outcome, now));
+  }
+
+  void assigned(long token, String body, int attempt) {
+    byToken.put(token, new AttemptId(body, attempt));
   }
 
   void discard(long token) {
-    discarded.add(token);
+    Optional.ofNullable(byToken.get(token)).ifPresent(discarded::add);
+  }
+
+  void discard(TaskRun run) {
+    discarded.add(new AttemptId(run.body(), run.attempt()));
   }
 
   boolean hasFailedFinally(String body, int attempt) {
     FailedAttempt failure = failures.get(new AttemptId(body, attempt));
-    return failure != null && failure.outcome().isFinal();
+    return failure != null && failure.outcome() instanceof NonRetryableException;
   }
 
   /** Describes why an attempt must not start now, if so. */
-  Optional<String> violation(Run run, Optional<RetryPolicy> ownPolicy, long now) {
-    FailedAttempt last = failures.get(new AttemptId(run.body().toUtf8(), run.attempt() - 1));
-    if (last == null || discarded.contains(last.token())) {
+  Optional<String> violation(TaskRun run, Optional<RetryPolicy> ownPolicy, long now) {
+    AttemptId previous = new AttemptId(run.body(), run.attempt() - 1);
+    FailedAttempt last = failures.get(previous);
+    if (last == null || discarded.contains(previous)) {
       return Optional.empty();
     }
-    if (last.outcome().isFinal()) {
+    if (last.outcome() instanceof NonRetryableException) {
       return Optional.of(run + " is a retry, although the previous failure was not retryable");
     }
     RetryPolicy policy = ownPolicy.orElse(queuePolicy);
     long shortest = (long) (policy.delayAfter(run.attempt() - 1).toNanos() * (1 - policy.jitter()));
-    long delay = last.outcome().retryAfter().map(Duration::toNanos).orElse(shortest);
+    long delay =
+        last.outcome() instanceof RetryAfterException later ? later.delay().toNanos() : shortest;
     long early = delay - (long) ((now - last.at()) * TaskChecker.FASTEST_CLOCK);
     return early > 0
         ? Optional.of("%s is a retry that began %d ms early".formatted(run, early / 1_000_000))

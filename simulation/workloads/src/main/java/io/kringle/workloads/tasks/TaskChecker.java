@@ -7,9 +7,9 @@ import io.kringle.TaskStatus;
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
 import io.kringle.tasks.TaskPerformer.Outcome;
-import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ final class TaskChecker {
 
   private final Set<String> keysDone = new HashSet<>();
 
-  private final Set<Long> running = new HashSet<>();
+  private final Set<Attempt> running = new HashSet<>();
   private int maxConcurrency;
 
   TaskChecker(RunContext context) {
@@ -86,19 +86,27 @@ final class TaskChecker {
     }
   }
 
+  /** What became of an attempt. */
+  enum Outcome {
+    NONE,
+    DONE,
+    FAILED,
+    RETURNED
+  }
+
   static final class Attempt {
-    final Run run;
+    final TaskRun run;
     final BooleanSupplier isAtWork;
-    Optional<Outcome> outcome = Optional.empty();
+    Outcome outcome = Outcome.NONE;
     boolean isBeforeRestore;
 
-    Attempt(Run run, BooleanSupplier isAtWork) {
+    Attempt(TaskRun run, BooleanSupplier isAtWork) {
       this.run = run;
       this.isAtWork = isAtWork;
     }
 
     private boolean counts() {
-      return !isBeforeRestore && outcome.filter(Outcome.Returned.class::isInstance).isEmpty();
+      return !isBeforeRestore && outcome != Outcome.RETURNED;
     }
   }
 
@@ -115,12 +123,24 @@ final class TaskChecker {
     task.acknowledgedAt = context.now();
   }
 
-  /** Expects only the tasks in a backup that began at this time. Their attempts may be repeated. */
+  /**
+   * Expects only the tasks in a backup that began at this time. Their attempts may be repeated, and
+   * their cancellations undone.
+   */
   void restoredFrom(long backupNanos) {
-    added.values().stream()
-        .filter(task -> task.acknowledgedAt >= backupNanos)
-        .forEach(task -> task.id = Optional.empty());
-    attempts.values().forEach(ofTask -> ofTask.forEach(attempt -> attempt.isBeforeRestore = true));
+    for (Added task : added.values()) {
+      task.id = task.id.filter(any -> task.acknowledgedAt < backupNanos);
+      task.acknowledgedAt = task.id.isPresent() ? task.acknowledgedAt : Long.MAX_VALUE;
+      task.hasBegun = false;
+      task.isCancelled = false;
+    }
+    attempts.values().stream()
+        .flatMap(List::stream)
+        .forEach(
+            attempt -> {
+              attempt.isBeforeRestore = true;
+              retries.discard(attempt.run);
+            });
   }
 
   /** Fails the run, for the checkers of single aspects of a queue. */
@@ -131,13 +151,13 @@ final class TaskChecker {
   /**
    * Records the start of an attempt. {@code isAtWork} is false once it is revoked or its node died.
    */
-  Attempt begin(Run run, BooleanSupplier isAtWork) {
+  Attempt begin(TaskRun run, BooleanSupplier isAtWork) {
     context.count(ATTEMPTS);
-    running.add(run.token());
-    maxConcurrency = Math.max(maxConcurrency, running.size());
-    Added task = added.get(run.body().toUtf8());
+
+    Added task = added.get(run.body());
     if (task == null) {
-      throw new IllegalStateException("a task ran that was never enqueued: " + run);
+      context.fail("a task ran that was never enqueued: " + run);
+      return new Attempt(run, isAtWork);
     }
     if (!task.ranAs.orElse(run.id()).equals(run.id())) {
       context.fail(
@@ -160,11 +180,14 @@ final class TaskChecker {
     if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
       context.fail(run + " repeats the number of an earlier attempt");
     }
-    if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
+    if (before.stream()
+        .anyMatch(each -> each.outcome == Outcome.NONE && each.isAtWork.getAsBoolean())) {
       context.count(OVERLAPPING);
     }
     Attempt attempt = new Attempt(run, isAtWork);
     before.add(attempt);
+    running.add(attempt);
+    maxConcurrency = Math.max(maxConcurrency, running.size());
     return attempt;
   }
 
@@ -182,10 +205,11 @@ final class TaskChecker {
   }
 
   /** Checks that a task does not start before its time of day. Requires correct clocks. */
-  void checkTime(Run run) {
+  void checkTime(TaskRun run) {
     long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(context.now()).toMillis();
-    if (run.time() > now) {
-      context.fail("%s started %d ms before it was due".formatted(run, run.time() - now));
+    long early = run.time().map(Instant::toEpochMilli).orElse(0L) - now;
+    if (early > 0) {
+      context.fail("%s started %d ms before it was due".formatted(run, early));
     }
   }
 
@@ -194,27 +218,20 @@ final class TaskChecker {
   }
 
   void end(Attempt attempt, Outcome outcome) {
-    attempt.outcome = Optional.of(outcome);
-    if (outcome instanceof Outcome.Failed failed) {
-      retries.failed(attempt.run, failed, context.now());
-    }
-    over(attempt.run);
+    attempt.outcome = outcome;
+    over(attempt);
   }
 
   /** Checks the end of an attempt that was sending heartbeats, in a run without faults. */
-  void interruptedDespiteHeartbeats(Run run) {
-    Added task = added.get(run.body().toUtf8());
+  void interruptedDespiteHeartbeats(TaskRun run) {
+    Added task = added.get(run.body());
     if (task != null && !task.mayBeCancelled) {
       context.fail(run + " was interrupted without any fault, although it was sending heartbeats");
     }
   }
 
-  void over(Run run) {
-    running.remove(run.token());
-  }
-
-  void resetMaxConcurrency() {
-    maxConcurrency = running.size();
+  void over(Attempt attempt) {
+    running.remove(attempt);
   }
 
   /** Returns the peak number of concurrent attempts. Attempts on dead nodes never end. */
@@ -280,7 +297,7 @@ final class TaskChecker {
     boolean hasSucceeded =
         attempts.getOrDefault(task.body, List.of()).stream()
             .filter(each -> each.run.attempt() == status.attempt())
-            .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
+            .anyMatch(each -> each.outcome == Outcome.DONE);
     if (isDone && !hasSucceeded) {
       context.count(LOST);
       context.fail(

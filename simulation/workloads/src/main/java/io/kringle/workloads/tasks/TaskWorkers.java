@@ -1,23 +1,15 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.sim.RunContext;
+import io.kringle.TaskContext;
+import io.kringle.UnfinishedException;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskPerformer;
-import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.protocol.Tasks;
-import io.kringle.testkit.history.Operation.Outcome;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the tasks of a simulated queue on every node. Until the faults end, some attempts fail, hang
@@ -36,128 +28,102 @@ final class TaskWorkers {
   private static final double IS_FORGOTTEN = 0.02;
   private static final Duration SOONEST = Duration.ofMillis(1);
 
-  private final RunContext context;
+  private final RingContext context;
   private final SeededRandom random;
-  private final SimulatedCluster<StackNode> ring;
   private final TaskChecker checker;
   private final ScheduleChecker schedules;
-  private final IdempotencyChecker calls;
-  private final boolean isFaultless;
-  private final Set<StackNode> working = new HashSet<>();
-  private final Set<Long> revoked = new HashSet<>();
+  private final IdempotencyChecker effects;
 
   TaskWorkers(
-      RunContext context,
-      SimulatedCluster<StackNode> ring,
+      RingContext context,
       TaskChecker checker,
       ScheduleChecker schedules,
-      IdempotencyChecker calls,
-      boolean isFaultless) {
+      IdempotencyChecker effects) {
     this.context = context;
     this.random = context.random();
-    this.ring = ring;
     this.checker = checker;
     this.schedules = schedules;
-    this.calls = calls;
-    this.isFaultless = isFaultless;
+    this.effects = effects;
   }
 
-  /** Starts a worker on each member and client that has none since its last start. */
-  void startMissing(String queue) {
-    List<SimulatedProcess<StackNode>> hosts = new ArrayList<>(ring.active());
-    ring.clients().stream().filter(SimulatedProcess::isActive).forEach(hosts::add);
-    for (SimulatedProcess<StackNode> process : hosts) {
-      StackNode node = process.runningNode();
-      if (working.add(node)) {
-        node.layer(Tasks.class)
-            .work(queue, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
-      }
+  void start(Application node, String queue) {
+    var unused =
+        node.kringle()
+            .tasks()
+            .queue(queue, String.class)
+            .workAsync(
+                (body, task) -> perform(node, TaskRun.of(body, task), task),
+                random.between(1, MAX_CONCURRENCY));
+  }
+
+  private CompletionStage<Optional<?>> perform(Application node, TaskRun run, TaskContext task) {
+    CompletableFuture<Optional<?>> done = new CompletableFuture<>();
+    if (ScheduleChecker.isOfSchedule(run)) {
+      schedules.begin(run);
+      node.after(SOONEST, () -> done.complete(Optional.empty()));
+      return done;
+    }
+    TaskChecker.Attempt attempt = checker.begin(run, () -> node.isRunning() && !done.isCancelled());
+    // One task in ten has a side effect, which must happen once.
+    if (run.body().endsWith("0")) {
+      effects.call(node, "effects", "the effect of " + task.queue() + "/" + run.id(), () -> {});
+    }
+    if (context.areClocksRight()) {
+      checker.checkTime(run);
+    }
+    boolean isLong = task.timeout().equals(SHORT_TIMEOUT);
+    CompletableFuture<Boolean> worked = new CompletableFuture<>();
+    if (isLong) {
+      heartbeat(node, task, () -> worked.isDone() || done.isDone());
+    }
+    boolean isForgotten = !context.haveFaultsEnded() && random.chance(IS_FORGOTTEN);
+    node.after(
+        random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
+        () -> {
+          worked.complete(true);
+          if (!isForgotten) {
+            end(attempt, done);
+          }
+        });
+    var unused =
+        done.whenComplete(
+            (result, failure) -> {
+              if (done.isCancelled()) {
+                revoked(attempt, isLong && !worked.isDone());
+              }
+            });
+    return done;
+  }
+
+  private static void heartbeat(Application node, TaskContext task, BooleanSupplier isOver) {
+    if (!isOver.getAsBoolean() && task.heartbeat()) {
+      node.after(HEARTBEAT_INTERVAL, () -> heartbeat(node, task, isOver));
     }
   }
 
-  /** Runs tasks on one node instance. */
-  private final class Worker implements TaskPerformer {
-    private final SimulatedProcess<StackNode> process;
-    private final StackNode instance;
-
-    /** By token, the time of the latest heartbeat. */
-    private final Map<Long, Long> heartbeats = new HashMap<>();
-
-    private final Set<Long> beating = new HashSet<>();
-
-    Worker(SimulatedProcess<StackNode> process, StackNode instance) {
-      this.process = process;
-      this.instance = instance;
+  private void end(TaskChecker.Attempt attempt, CompletableFuture<Optional<?>> done) {
+    if (done.isCancelled()) {
+      return;
     }
-
-    private boolean isAlive() {
-      return process.runs(instance);
+    if (!context.haveFaultsEnded() && random.chance(IS_RETURNED)) {
+      checker.end(attempt, TaskChecker.Outcome.RETURNED);
+      done.completeExceptionally(UnfinishedException.notStarted("not now"));
+    } else if (!context.haveFaultsEnded() && random.chance(FAILS)) {
+      RuntimeException failure = RetryChecker.drawFailure(random);
+      checker.end(attempt, TaskChecker.Outcome.FAILED);
+      checker.retries.failed(attempt.run, failure, context.now());
+      done.completeExceptionally(failure);
+    } else {
+      checker.end(attempt, TaskChecker.Outcome.DONE);
+      done.complete(Optional.empty());
     }
+  }
 
-    @Override
-    public void perform(Run run, Consumer<Outcome> done) {
-      if (ScheduleChecker.isOfSchedule(run)) {
-        schedules.begin(run);
-        context.after(
-            SOONEST,
-            () ->
-                instance.after(
-                    Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty()))));
-        return;
-      }
-      TaskChecker.Attempt attempt =
-          checker.begin(run, () -> isAlive() && !revoked.contains(run.token()));
-      calls.affect(instance, run);
-      if (schedules.areClocksRight()) {
-        checker.checkTime(run);
-      }
-      boolean isLong = run.timeout().equals(SHORT_TIMEOUT);
-      if (isLong) {
-        beating.add(run.token());
-        heartbeat(run);
-      }
-      boolean isForgotten = !ring.haveFaultsEnded() && random.chance(IS_FORGOTTEN);
-      context.after(
-          random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
-          () -> {
-            beating.remove(run.token());
-            if (isAlive() && !isForgotten) {
-              checker.end(attempt, outcome());
-              instance.after(Duration.ZERO, () -> done.accept(attempt.outcome.orElseThrow()));
-            }
-          });
+  private void revoked(TaskChecker.Attempt attempt, boolean wasSendingHeartbeats) {
+    if (wasSendingHeartbeats && context.isUndisturbed()) {
+      checker.interruptedDespiteHeartbeats(attempt.run);
     }
-
-    private void heartbeat(Run run) {
-      if (beating.contains(run.token())) {
-        heartbeats.put(run.token(), context.now());
-        instance.after(HEARTBEAT_INTERVAL, () -> heartbeat(run));
-      }
-    }
-
-    @Override
-    public Optional<Duration> sinceHeartbeat(Run run) {
-      return Optional.ofNullable(heartbeats.get(run.token()))
-          .map(last -> Duration.ofNanos(context.now() - last));
-    }
-
-    private Outcome outcome() {
-      if (!ring.haveFaultsEnded() && random.chance(IS_RETURNED)) {
-        return new Outcome.Returned();
-      }
-      return !ring.haveFaultsEnded() && random.chance(FAILS)
-          ? RetryChecker.drawFailure(random)
-          : new Outcome.Done(Optional.empty());
-    }
-
-    @Override
-    public void revoked(Run run) {
-      if (beating.remove(run.token()) && isFaultless) {
-        checker.interruptedDespiteHeartbeats(run);
-      }
-      checker.retries.discard(run.token());
-      revoked.add(run.token());
-      checker.over(run);
-    }
+    checker.retries.discard(attempt.run);
+    checker.over(attempt);
   }
 }

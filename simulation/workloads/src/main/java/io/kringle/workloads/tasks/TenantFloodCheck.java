@@ -1,24 +1,16 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.EnqueuedTask;
+import io.kringle.KringleQueue;
+import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
-import io.kringle.common.Bytes;
-import io.kringle.common.Result;
-import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskPerformer;
-import io.kringle.tasks.TaskPerformer.Outcome;
-import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.protocol.Tasks;
-import io.kringle.testkit.Simulation;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Checks in a simulation that one tenant's flood of tasks does not starve the tasks of others. The
@@ -26,7 +18,7 @@ import java.util.function.Consumer;
  * tenant must start within 15 dispatches per tenant. While a worker has a free slot, no due task
  * may wait longer than a leader change plus one second.
  */
-final class TenantFloodCheck implements TaskPerformer {
+final class TenantFloodCheck {
   private static final String QUEUE = "flood";
   private static final String SMALL = "small";
 
@@ -43,11 +35,10 @@ final class TenantFloodCheck implements TaskPerformer {
   private static final Duration MAX_DELAY = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  private final Simulation simulation;
+  private final RingContext context;
   private final SeededRandom random;
-  private final SimulatedCluster<StackNode> ring;
-  private final StackNode origin;
-  private final StackNode worker;
+  private final Application origin;
+  private final Application worker;
 
   /** The latest due time of each acknowledged task, by id. */
   private final Map<String, Long> due = new HashMap<>();
@@ -58,26 +49,29 @@ final class TenantFloodCheck implements TaskPerformer {
   private int beforeSmall;
   private int unanswered;
 
-  TenantFloodCheck(RunContext context, SimulatedCluster<StackNode> ring) {
-    this.simulation = context.simulation();
-    this.random = context.random();
-    this.ring = ring;
-    this.origin = ring.anyAwakeNode();
-    this.worker = ring.anyAwakeNode();
+  TenantFloodCheck(RingContext context) {
+    this.context = context;
+    random = context.random();
+    origin = context.anyCaller().orElseThrow();
+    worker = context.anyCaller().orElseThrow();
+  }
+
+  private static KringleQueue<String> queue(Application node) {
+    return node.kringle().tasks().queue(QUEUE, String.class);
   }
 
   Optional<String> violation() {
     add(TASKS, "large", Duration.ZERO);
     add(1, SMALL, Duration.ZERO);
-    List<Long> terms = BacklogCheck.terms(ring);
-    due.replaceAll((id, before) -> simulation.now());
-    worker.layer(Tasks.class).work(QUEUE, TASKS, this);
+    List<Long> terms = BacklogCheck.terms(context.fleet());
+    due.replaceAll((id, before) -> context.now());
+    var unusedWorker = queue(worker).work(this::perform, TASKS);
     for (int i = 0; i < TIMERS; i++) {
       add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
     }
-    simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
+    var unused = context.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
     // A new leader restarts the round.
-    if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
+    if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(context.fleet()))) {
       return Optional.of(
           "tenants were served unfairly: one tenant's only task had to wait for "
               + beforeSmall
@@ -85,8 +79,7 @@ final class TenantFloodCheck implements TaskPerformer {
     }
     long late =
         due.entrySet().stream()
-            .mapToLong(
-                task -> begun.getOrDefault(task.getKey(), simulation.now()) - task.getValue())
+            .mapToLong(task -> begun.getOrDefault(task.getKey(), context.now()) - task.getValue())
             .max()
             .orElseThrow();
     return late > LATEST.toNanos()
@@ -101,30 +94,22 @@ final class TenantFloodCheck implements TaskPerformer {
         TaskOptions.DEFAULT.tenant(tenant).priority(random.between(0, LAST_PRIORITY)).after(delay);
     unanswered += count;
     for (int i = 0; i < count; i++) {
-      origin
-          .layer(Tasks.class)
-          .enqueue(QUEUE, Bytes.utf8(tenant), options, result -> added(result, delay));
+      context.onOutcome(
+          queue(origin).enqueue(tenant, options),
+          task -> {
+            unanswered--;
+            due.put(task.id(), context.now() + delay.toNanos());
+          },
+          failure -> unanswered--);
     }
-    simulation.runUntil(() -> unanswered == 0, TIMEOUT);
+    var unused = context.runUntil(() -> unanswered == 0, TIMEOUT);
   }
 
-  private void added(Result<EnqueuedTask> result, Duration delay) {
-    unanswered--;
-    if (result instanceof Result.Ok<EnqueuedTask> ok) {
-      due.put(ok.value().id(), simulation.now() + delay.toNanos());
-    }
-  }
-
-  @Override
-  public void perform(Run run, Consumer<Outcome> done) {
-    begun.putIfAbsent(run.id(), simulation.now());
+  private void perform(String tenant, TaskContext task) {
+    begun.putIfAbsent(task.key(), context.now());
     int before = dispatched++;
-    if (run.body().toUtf8().equals(SMALL)) {
+    if (tenant.equals(SMALL)) {
       beforeSmall = before;
     }
-    worker.after(Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty())));
   }
-
-  @Override
-  public void revoked(Run run) {}
 }

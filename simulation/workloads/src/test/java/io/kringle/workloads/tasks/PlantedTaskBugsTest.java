@@ -1,14 +1,12 @@
 package io.kringle.workloads.tasks;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
-import java.util.EnumSet;
+import io.kringle.workloads.SeedSearch;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class PlantedTaskBugsTest {
-  private static final int MAX_SEEDS = 2_000;
 
   /** The results without a bug. One seed often finds several bugs. */
   private static final Map<RunConfig, Optional<String>> WITHOUT_BUG = new ConcurrentHashMap<>();
@@ -32,7 +29,7 @@ class PlantedTaskBugsTest {
   enum Conditions {
     NO_FAULTS,
     NEW_LEADERS,
-    ANY_FAULTS;
+    LOST_WRITES;
 
     RunConfig config(long seed) {
       RunConfig config =
@@ -40,7 +37,7 @@ class PlantedTaskBugsTest {
             case NO_FAULTS -> small(seed, Set.of());
             case NEW_LEADERS ->
                 small(seed, FaultKind.parse("crash,leave")).with(WorkloadOption.FAULT_INTERVAL, 4);
-            case ANY_FAULTS -> RunConfig.of(seed, EnumSet.allOf(FaultKind.class));
+            case LOST_WRITES -> SeedSearch.hectic(seed, "crash,slow-disk,partition", 3, 15);
           };
       return config.with(WorkloadOption.CLIENT_NODES, 0);
     }
@@ -49,7 +46,7 @@ class PlantedTaskBugsTest {
       return RunConfig.of(seed, faults)
           .with(WorkloadOption.NODES, 3)
           .with(WorkloadOption.SECONDS, 12)
-          .with(TasksRun.TASKS, 100);
+          .with(TasksDriver.TASKS, 100);
     }
   }
 
@@ -58,41 +55,35 @@ class PlantedTaskBugsTest {
     "OUTCOME_WITHOUT_TOKEN, NO_FAULTS, 1",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, NEW_LEADERS, 1",
     "LINES_NOT_REBUILT, NEW_LEADERS, 1",
-    "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, NEW_LEADERS, 8",
+    "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, NEW_LEADERS, 1",
     "BUSY_WORKER_NOT_HEARD, NO_FAULTS, 1",
     "TENANTS_IN_ONE_LINE, NO_FAULTS, 1",
-    "TIMERS_LATE, NO_FAULTS, 4",
+    "TIMERS_LATE, NO_FAULTS, 1",
     "TASK_POLICY_IGNORED, NO_FAULTS, 1",
-    "QUEUE_POLICY_IGNORED, ANY_FAULTS, 20",
+    "QUEUE_POLICY_IGNORED, NO_FAULTS, 1",
     "FINAL_FAILURE_RETRIED, NO_FAULTS, 1",
-    "RETRY_AFTER_IGNORED, NO_FAULTS, 2",
+    "RETRY_AFTER_IGNORED, NO_FAULTS, 1",
     "UNKNOWN_ITEM_ENDS_A_SCAN, NEW_LEADERS, 1",
     "ATTEMPTS_COUNTED_IN_MEMORY, NO_FAULTS, 1",
     "UNIQUE_KEY_FORGOTTEN, NO_FAULTS, 1",
-    "CANCELLED_IN_WORDS_ONLY, NO_FAULTS, 3",
-    "UNKNOWN_FIELDS_DROPPED, NO_FAULTS, 10",
-    "ANSWERS_KEPT_IN_MEMORY, NEW_LEADERS, 2",
+    "CANCELLED_IN_WORDS_ONLY, NO_FAULTS, 1",
+    "UNKNOWN_FIELDS_DROPPED, NO_FAULTS, 1",
+    "ANSWERS_KEPT_IN_MEMORY, NEW_LEADERS, 1",
     "TIME_WITHOUT_TASK, NO_FAULTS, 1",
     "TIMES_COUNTED_IN_MEMORY, NEW_LEADERS, 1",
-    "HANDED_OUT_TOO_EARLY, ANY_FAULTS, 84",
+    "HANDED_OUT_TOO_EARLY, LOST_WRITES, 1",
   })
   void simulationDetectsPlantedBug(PlantedTaskBug bug, Conditions conditions, long first) {
     Codec codec = new KryoCodec(Schemas.all());
-    long seed = first;
-    Optional<String> found = violation(conditions.config(seed).with(bug.filter(codec)));
-    while (found.isEmpty() && seed < MAX_SEEDS) {
-      seed++;
-      found = violation(conditions.config(seed).with(bug.filter(codec)));
-    }
-    System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
-
-    assertThat(found).as("seed %d with it", seed).isPresent();
-    assertThat(WITHOUT_BUG.computeIfAbsent(conditions.config(seed), PlantedTaskBugsTest::violation))
-        .as("seed %d without it, which finds %s with it", seed, found)
-        .isEmpty();
+    SeedSearch.assertFound(
+        bug,
+        first,
+        seed -> violation(conditions.config(seed).with(bug.filter(codec))),
+        seed ->
+            WITHOUT_BUG.computeIfAbsent(conditions.config(seed), PlantedTaskBugsTest::violation));
   }
 
   private static Optional<String> violation(RunConfig config) {
-    return new TasksRun(config).run().violation();
+    return TasksDriver.WITH_CALLS.run(config).violation();
   }
 }

@@ -19,7 +19,7 @@ class TasksRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
   private static RunResult run(long seed) {
-    return new TasksRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).run();
+    return TasksDriver.WITH_CALLS.run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0));
   }
 
   /** A small ring with as many faults as a usual run has. */
@@ -29,7 +29,7 @@ class TasksRunTest {
             .with(WorkloadOption.NODES, 4)
             .with(WorkloadOption.SECONDS, 10)
             .with(WorkloadOption.FAULT_INTERVAL, 3);
-    return new TasksRun(config.with(TasksRun.TASKS, 60)).run();
+    return TasksDriver.WITH_CALLS.run(config.with(TasksDriver.TASKS, 60));
   }
 
   @Test
@@ -37,7 +37,7 @@ class TasksRunTest {
   void anAcknowledgedTaskGetsOneOutcome() {
     int seeds = TestSize.of(4, 14);
     SeedRuns report =
-        SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(TasksDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
@@ -52,7 +52,7 @@ class TasksRunTest {
     RunResult one = briefRun(5);
     RunResult same = briefRun(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(briefRun(6).traceHash());
-    assertThat(TasksRun.WORKLOAD.figures())
+    assertThat(TasksDriver.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
 
@@ -62,7 +62,7 @@ class TasksRunTest {
   void withoutFaultsNoAttemptOverlaps() {
     int seeds = TestSize.of(1, 5);
     SeedRuns report =
-        SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
+        SeedRuns.run(TasksDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(TaskChecker.OVERLAPPING)).isZero();
     assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(100L * seeds);
