@@ -85,8 +85,8 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
       names = "--trace-node",
       paramLabel = "HOST",
       description =
-          "Print up to 10000 messages from or to this host, such as node-17, to standard error."
-              + " Needs a single seed.")
+          "Print up to 10000 messages from or to this host, such as node3 (node-3 in explore), to"
+              + " standard error. Needs a single seed.")
   private @Nullable String tracedNode;
 
   private WorkloadCommand(Workload workload) {

@@ -3,11 +3,10 @@ package io.kringle.sim.explore;
 import io.kringle.codec.KryoCodec;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.sim.Cluster;
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.RandomFaults;
 import io.kringle.sim.overlay.LookupHistory;
 import io.kringle.sim.overlay.OverlayNode;
@@ -23,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs one simulation of ring membership and routing under random faults. {@link SimulatedCluster}
- * describes the limits of the faults.
+ * Runs one simulation of ring membership and routing under random faults. {@link Cluster} describes
+ * the limits of the faults.
  *
  * <ol>
  *   <li>Growth, without faults: nodes join simultaneously or over a period. No join is refused, and
@@ -89,7 +88,7 @@ public final class ExploreRun {
   private final Simulation simulation;
   private final SeededRandom random;
   private final LookupHistory lookups;
-  private final SimulatedCluster<OverlayNode> ring;
+  private final OverlayCluster ring;
   private final int nodes;
   private final RunConfig config;
   private Duration agreement = Duration.ZERO;
@@ -105,8 +104,8 @@ public final class ExploreRun {
             ? random.between(NODES.min(), NODES.max())
             : config.get(NODES);
     lookups = new LookupHistory(simulation);
-    OverlayNodeFactory overlay = new OverlayNodeFactory(codec, random, lookups);
-    ring = new SimulatedCluster<>(context, overlay, Math.max(2 * nodes, NODES.max()));
+
+    ring = new OverlayCluster(context, lookups, Math.max(2 * nodes, NODES.max()));
   }
 
   private static Figure agreement(String name, int percentile, String description) {
@@ -188,7 +187,7 @@ public final class ExploreRun {
   }
 
   /** Takes the owner from the reference model: the nearest node, and the higher id in a tie. */
-  private LookupHistory.Entry startLookup(SimulatedProcess<OverlayNode> from, Id key) {
+  private LookupHistory.Entry startLookup(OverlayProcess from, Id key) {
     Id owner =
         ring.active().stream()
             .map(process -> process.self().id())
@@ -207,7 +206,7 @@ public final class ExploreRun {
 
   /** Returns a random key, or a key at the boundary of two arcs. */
   private Id key() {
-    List<SimulatedProcess<OverlayNode>> circle = ring.upInOrder();
+    List<OverlayProcess> circle = ring.upInOrder();
     int at = random.between(0, circle.size() - 1);
     Id left = circle.get(at).self().id();
     Id right = circle.get((at + 1) % circle.size()).self().id();

@@ -68,12 +68,12 @@ public final class OverlayNode implements NodeUnderTest {
     ring.join(seeds, done);
   }
 
-  @Override
+  /** Rejoins the ring that is recorded on the disk. */
   public void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
     ring.resume(ringId, seeds, done);
   }
 
-  @Override
+  /** Stops gracefully. */
   public void leave(Runnable whenDone) {
     ring.leave(whenDone);
   }

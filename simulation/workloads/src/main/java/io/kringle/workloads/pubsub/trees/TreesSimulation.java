@@ -4,23 +4,16 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.node.Schemas;
-import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
-import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.sim.Distribution;
 import io.kringle.sim.LargeRing;
 import io.kringle.sim.Report;
-import io.kringle.sim.WorldFilter;
-import io.kringle.sim.stack.StackNode;
-import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +44,7 @@ public final class TreesSimulation {
   private final TreesPlan plan;
   private final SplittableRandom random;
   private final Codec codec = new KryoCodec(Schemas.all());
-  private final LargeRing<StackNode> ring;
+  private final LargeRing<TreeNode> ring;
   private final Simulation simulation;
   private final TreesLog log;
   private int confirmed;
@@ -97,13 +90,7 @@ public final class TreesSimulation {
   }
 
   private void start(Peer peer) {
-    simulation.start(peer, world -> ring.enter(newNode(world, peer), () -> {}));
-  }
-
-  private StackNode newNode(World world, Peer peer) {
-    ArcStorage storage = new SimulatedDisk().open(world);
-    return new StackNode(
-        world, codec, peer, StackConfig.DEFAULT, new RememberedPeers(), storage, WorldFilter.NONE);
+    simulation.start(peer, world -> ring.enter(new TreeNode(world, codec, peer), () -> {}));
   }
 
   private Optional<String> unformed() {
@@ -120,13 +107,13 @@ public final class TreesSimulation {
         : Optional.of(idle + " nodes are not yet the leader of their own arc (key range)");
   }
 
-  private static boolean leads(StackNode node, Id key) {
+  private static boolean leads(TreeNode node, Id key) {
     return node.arcs().stream()
         .filter(arc -> arc.arc().contains(key))
         .anyMatch(arc -> arc.leader().filter(node.id()::equals).isPresent());
   }
 
-  private static TopicOperations topicsOf(StackNode node) {
+  private static TopicOperations topicsOf(TreeNode node) {
     return node.layer(TopicsLayer.class).topics();
   }
 
@@ -156,12 +143,12 @@ public final class TreesSimulation {
   }
 
   private void subscribe(String topic) {
-    StackNode root = ring.owner(Id.ofKey(topic));
+    TreeNode root = ring.owner(Id.ofKey(topic));
     if (!leads(root, Id.ofKey(topic))) {
       throw new IllegalStateException(root.ring().self() + " does not lead " + topic);
     }
     topicsOf(root).subscribe(topic, log.witness(), (Result<Subscription> done) -> {});
-    for (StackNode node : someNodes()) {
+    for (TreeNode node : someNodes()) {
       simulation.at(
           Duration.ofNanos(random.nextLong(SUBSCRIBING.toNanos())),
           () ->
@@ -175,11 +162,11 @@ public final class TreesSimulation {
   }
 
   /** Draws the subscribers of a topic with a partial Fisher-Yates shuffle. */
-  private List<StackNode> someNodes() {
-    List<StackNode> nodes = new ArrayList<>(ring.members());
+  private List<TreeNode> someNodes() {
+    List<TreeNode> nodes = new ArrayList<>(ring.members());
     for (int i = 0; i < plan.subscribers(); i++) {
       int other = i + random.nextInt(nodes.size() - i);
-      StackNode chosen = nodes.get(other);
+      TreeNode chosen = nodes.get(other);
       nodes.set(other, nodes.get(i));
       nodes.set(i, chosen);
     }
@@ -191,11 +178,11 @@ public final class TreesSimulation {
    * {@code progress}.
    */
   public void publish(LongConsumer progress) {
-    List<StackNode> nodes = ring.members();
+    List<TreeNode> nodes = ring.members();
     Duration gap = ROUND_INTERVAL.dividedBy(plan.topics());
     for (int round = 0; round < plan.messages(); round++) {
       for (String topic : topics()) {
-        StackNode publisher = nodes.get(random.nextInt(nodes.size()));
+        TreeNode publisher = nodes.get(random.nextInt(nodes.size()));
         topicsOf(publisher).publish(topic, MESSAGE, done -> {});
         simulation.run(gap);
       }

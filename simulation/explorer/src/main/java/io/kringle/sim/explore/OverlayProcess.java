@@ -1,75 +1,66 @@
-package io.kringle.sim;
+package io.kringle.sim.explore;
 
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.storage.memory.SimulatedDisk;
+import io.kringle.routing.secure.SecureRoutingConfig;
+import io.kringle.sim.Machine;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.StepChecker;
+import io.kringle.sim.overlay.LookupHistory;
+import io.kringle.sim.overlay.OverlayNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Simulates an operating-system process that runs a node. It has a fixed address, a disk that
- * survives restarts, and a supervisor that restarts the node after a failed join.
- *
- * <p>The disk holds the id, the incarnation, the ring id, the remembered peers and the records. If
- * the records are not persisted, each start has a new incarnation.
- *
- * @param <N> the type of the node
+ * Simulates a process whose node has only the ring and routing layers. It has a fixed address, and
+ * a supervisor that restarts the node after a failed join. Its disk holds the id, the ring id and
+ * the remembered peers, and on half of the machines the incarnation.
  */
-public final class SimulatedProcess<N extends NodeUnderTest> implements Machine {
+final class OverlayProcess implements Machine {
   private static final Duration MIN_RESTART_DELAY = Duration.ofSeconds(1);
   private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(5);
 
   private final RunContext context;
-  private final NodeFactory<N> factory;
+  private final LookupHistory lookups;
   private final int number;
   private final Endpoint endpoint;
-  private final boolean keepsRecords;
+  private final boolean keepsIncarnation;
   private final List<Endpoint> seeds;
-  private final SimulatedDisk disk = new SimulatedDisk();
 
-  /** Decides which of the last writes survive a crash. */
-  private final SplittableRandom chance;
-
-  private final Consumer<SimulatedProcess<N>> joined;
+  private final Consumer<OverlayProcess> joined;
   private Peer self;
   private Optional<Id> ringOnDisk = Optional.empty();
   private RememberedPeers remembered = new RememberedPeers();
-  private Optional<N> instance = Optional.empty();
+  private Optional<OverlayNode> instance = Optional.empty();
   private boolean isTrying;
-  private boolean isLeaving;
   private int failedJoins;
 
   /** The end of the latest pause. */
   private long awakeFrom;
 
   /** Creates a stopped process. {@code joined} is called each time the node enters the ring. */
-  SimulatedProcess(
+  OverlayProcess(
       RunContext context,
-      NodeFactory<N> factory,
+      LookupHistory lookups,
       int number,
-      boolean isClient,
       List<Endpoint> seeds,
-      Consumer<SimulatedProcess<N>> joined) {
+      Consumer<OverlayProcess> joined) {
     this.context = context;
-    this.factory = factory;
+    this.lookups = lookups;
     this.number = number;
 
     this.seeds = List.copyOf(seeds);
     this.joined = joined;
-    this.keepsRecords = factory.keepsRecords();
+    this.keepsIncarnation = context.random().chance(0.5);
     Id id = context.random().id();
-    this.endpoint = isClient ? Endpoint.ofClient(id) : endpoint(number);
+    this.endpoint = endpoint(number);
     this.self = new Peer(id, endpoint, context.random().word());
-    this.chance = new SplittableRandom(self.incarnation());
-    disk.drawCacheMisses(context.simulation().seed(), number);
   }
 
   static Endpoint endpoint(int number) {
@@ -83,10 +74,8 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
   }
 
   void start() {
-    if (disk.isLogDamaged()) {
-      damagedLogFound();
-    }
-    if (!keepsRecords || self.isClient()) {
+
+    if (!keepsIncarnation) {
       self = new Peer(self.id(), endpoint, context.random().word());
     }
     remembered = new RememberedPeers(remembered.snapshot());
@@ -94,19 +83,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
     begin(node -> enter(node, result -> entered(node, result)));
   }
 
-  /** Decides as a real node does, by {@link io.kringle.replication.protocol.Redundancy}. */
-  private void damagedLogFound() {
-    if (factory.isReplaceable(self, disk)) {
-      context.log(this + " has a damaged log, and starts as a new member");
-      beNewMember();
-    } else {
-      context.log(
-          this + " has a damaged write-ahead log, and discards the writes after the damage");
-      disk.dropDamaged();
-    }
-  }
-
-  private void enter(N node, Consumer<Result<Id>> done) {
+  private void enter(OverlayNode node, Consumer<Result<Id>> done) {
     if (ringOnDisk.isPresent()) {
       node.resume(ringOnDisk.get(), seeds, done);
     } else {
@@ -114,9 +91,9 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
     }
   }
 
-  private void begin(Consumer<N> enter) {
+  private void begin(Consumer<OverlayNode> enter) {
     isTrying = true;
-    isLeaving = false;
+
     awakeFrom = -1;
     StepChecker steps = new StepChecker(context.simulation(), self);
     context
@@ -124,21 +101,23 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
         .start(
             self,
             world -> {
-              N node =
-                  factory.assemble(
+              OverlayNode node =
+                  new OverlayNode(
                       context.filter().around(self, steps.around(world), () -> steps),
+                      context.codec(),
                       self,
                       remembered,
-                      disk);
+                      SecureRoutingConfig.NONE,
+                      lookups.handlerAt(self));
               instance = Optional.of(node);
-              node.onOutdated(reason -> later(Duration.ZERO, node, () -> becomeNewMember(reason)));
+
               Inbound checked = steps.around(node, node::checkInvariants);
               enter.accept(node);
               return checked;
             });
   }
 
-  private void entered(N node, Result<Id> result) {
+  private void entered(OverlayNode node, Result<Id> result) {
     if (!runs(node)) {
       return;
     }
@@ -171,7 +150,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
     }
   }
 
-  private void later(Duration delay, N owner, Runnable task) {
+  private void later(Duration delay, OverlayNode owner, Runnable task) {
     context.after(
         delay,
         () -> {
@@ -181,27 +160,9 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
         });
   }
 
-  private void becomeNewMember(String reason) {
-    context.log(this + " restarts as a new member: " + reason);
-    end();
-    beNewMember();
-    start();
-  }
-
-  /** Keeps only the id, the ring id and the peers, as a real node does. */
-  private void beNewMember() {
-    disk.lose();
-    self = new Peer(self.id(), endpoint, context.random().word());
-  }
-
   private void end() {
     context.simulation().kill(self.id());
-    instanceEnded();
-  }
-
-  private void instanceEnded() {
     instance = Optional.empty();
-    disk.crash(chance);
   }
 
   /** Kills the process, which resets its connections. */
@@ -218,7 +179,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
   public void vanish() {
     if (isUp()) {
       context.simulation().vanish(self.id());
-      instanceEnded();
+      instance = Optional.empty();
     }
     isTrying = false;
   }
@@ -231,22 +192,11 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
    */
   @Override
   public void loseDisk(boolean keepsId) {
-    disk.lose();
+
     Id id = keepsId ? self.id() : context.random().id();
     self = new Peer(id, endpoint, context.random().word());
     ringOnDisk = Optional.empty();
     remembered = new RememberedPeers();
-  }
-
-  /** Copies the disk without the last {@code batches}. The node may be running. */
-  public DirectoryCopy copyWithout(int batches, List<ArcStatus> arcs) {
-    return new DirectoryCopy(self, disk.copyWithout(batches), remembered.snapshot(), arcs);
-  }
-
-  /** Replaces the disk of a stopped process with an earlier copy. */
-  public void putBack(DirectoryCopy copy) {
-    disk.putBack(copy.records());
-    remembered = new RememberedPeers(copy.peers());
   }
 
   /** Pauses the process, as a long garbage collection does. */
@@ -262,34 +212,28 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
   @Override
   public void stop() {
     isTrying = false;
-    isLeaving = isUp();
+
     node().ifPresent(node -> node.leave(() -> later(Duration.ZERO, node, this::end)));
   }
 
-  /** Leaves the ring permanently and erases the disk, unless the other nodes need this one. */
   @Override
   public void drain() {
-    isLeaving = isUp();
-    node()
-        .ifPresent(node -> node.drain(result -> later(Duration.ZERO, node, () -> drained(result))));
+    node().ifPresent(node -> node.leave(() -> later(Duration.ZERO, node, this::drained)));
   }
 
-  private void drained(Result<Integer> result) {
-    context.log(this + " finished draining: " + result);
-    isLeaving = false;
-    if (result instanceof Result.Ok<Integer> left) {
-      end();
-      if (left.value() == 0 && self.incarnation() % 2 == 0) {
-        move();
-      } else if (left.value() == 0) {
-        loseDisk(false);
-      }
+  private void drained() {
+    context.log(this + " has left");
+    end();
+    if (self.incarnation() % 2 == 0) {
+      move();
+    } else {
+      loseDisk(false);
     }
   }
 
   /** Returns at once with another id, but with its ring and peers, as in {@code rebalance}. */
   private void move() {
-    disk.lose();
+
     self = new Peer(context.random().id(), endpoint, context.random().word());
     context.log(this + " has moved");
     start();
@@ -306,33 +250,24 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
   }
 
   /** Returns the node, or empty while the process is down. */
-  public Optional<N> node() {
+  Optional<OverlayNode> node() {
     return instance;
   }
 
   /** Returns the node of a process that must be running. */
-  public N runningNode() {
+  OverlayNode runningNode() {
     return node().orElseThrow();
   }
 
   /** Returns whether this node is still running, that is, the process has not stopped since. */
-  public boolean runs(N node) {
+  private boolean runs(OverlayNode node) {
     return node().filter(node::equals).isPresent();
-  }
-
-  public SimulatedDisk disk() {
-    return disk;
   }
 
   /** Returns whether the process is running and not paused. */
   @Override
   public boolean isAwake() {
     return isUp() && context.now() > awakeFrom;
-  }
-
-  /** Returns whether the process is stopping or draining. */
-  public boolean isLeaving() {
-    return isUp() && isLeaving;
   }
 
   /** Returns whether the node is in the ring. */
@@ -352,7 +287,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
   }
 
   /** Returns the index of the process in its cluster. */
-  public int number() {
+  int number() {
     return number;
   }
 
@@ -362,6 +297,6 @@ public final class SimulatedProcess<N extends NodeUnderTest> implements Machine 
 
   @Override
   public String toString() {
-    return (self.isClient() ? "client " : "node ") + number + " (" + self.id().brief() + ")";
+    return "node " + number + " (" + self.id().brief() + ")";
   }
 }
