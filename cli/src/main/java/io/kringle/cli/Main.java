@@ -6,6 +6,7 @@ import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.VersionProvider;
 import io.kringle.common.io.Logs;
+import io.kringle.node.operations.OperationFailure;
 import java.io.CharConversionException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,8 @@ public final class Main {
     }
     String message = "kringle: " + explain(failure);
     Logs.printLast(() -> err.println(message));
-    return failure instanceof CommandFailure commandFailure ? commandFailure.exit() : Exit.FAILED;
+    Throwable origin = failure instanceof OperationFailure ? failure.getCause() : failure;
+    return origin instanceof CommandFailure commandFailure ? commandFailure.exit() : Exit.FAILED;
   }
 
   static CommandLine line(PrintWriter out, PrintWriter err) {
@@ -152,7 +154,9 @@ public final class Main {
 
   private static String explain(Exception failure) {
     String message = failure.getMessage();
-    if ((failure instanceof CommandFailure || failure instanceof CharConversionException)
+    if ((failure instanceof CommandFailure
+            || failure instanceof OperationFailure
+            || failure instanceof CharConversionException)
         && message != null) {
       return oneLine(message);
     }

@@ -9,6 +9,10 @@ import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.AtomicFile;
+import io.kringle.node.operations.BackupEndpoint;
+import io.kringle.node.operations.BackupRun;
+import io.kringle.node.operations.OperationFailure;
+import io.kringle.node.operations.VerifiedBackup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -75,7 +79,7 @@ public final class BackupCommand implements Callable<Integer> {
       throw CommandFailure.usage("a replica that is set aside has no caches: omit --caches");
     }
     if (verifies) {
-      BackupSummary summary = verify(file).summary();
+      BackupSummary summary = BackupSummary.of(verify(file).contents());
       node.print(
           summary,
           (summary.isPartial() ? "the backup is intact: " : "the backup is complete and intact: ")
@@ -116,11 +120,12 @@ public final class BackupCommand implements Callable<Integer> {
     Progress progress = Progress.of("bytes written");
     try {
       BackupSummary summary =
-          BackupRun.write(
-              ring,
-              includesBlobs ? Optional.of(blobs) : Optional.empty(),
-              out,
-              progress.andThen(pacer));
+          BackupSummary.of(
+              BackupRun.write(
+                  ring,
+                  includesBlobs ? Optional.of(blobs) : Optional.empty(),
+                  out,
+                  progress.andThen(pacer)));
       progress.finish();
       // The catalog of blobs may lie in a missing range.
       if (!includesBlobs && !summary.lacksRanges()) {
@@ -132,7 +137,7 @@ public final class BackupCommand implements Callable<Integer> {
                 + " directory blobs/ of each node");
       }
       return summary;
-    } catch (CommandFailure | IllegalArgumentException | IOException failure) {
+    } catch (CommandFailure | OperationFailure | IllegalArgumentException | IOException failure) {
       throw CommandFailure.failed("the backup failed: " + failure.getMessage());
     }
   }

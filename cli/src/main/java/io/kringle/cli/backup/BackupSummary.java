@@ -1,10 +1,10 @@
 package io.kringle.cli.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.kringle.IdRange;
 import io.kringle.cli.support.PartialReads;
 import io.kringle.http.model.RingJson;
 import io.kringle.node.BackupVerifier;
+import io.kringle.node.operations.BackupContents;
 import java.util.List;
 import java.util.Locale;
 
@@ -23,20 +23,16 @@ record BackupSummary(
     this(records, messages, items, blobs, bytes, List.of(), List.of());
   }
 
-  static BackupSummary of(
-      BackupVerifier.Counts counts,
-      List<IdRange> missing,
-      List<String> missingBlobs,
-      long blobs,
-      long bytes) {
+  static BackupSummary of(BackupContents file) {
+    BackupVerifier.Counts counts = file.counts();
     return new BackupSummary(
         counts.records(),
         counts.messages(),
         counts.items(),
-        blobs,
-        bytes,
-        RingJson.Range.of(missing),
-        missingBlobs);
+        file.blobs(),
+        file.bytes(),
+        RingJson.Range.of(file.missing()),
+        file.missingBlobs());
   }
 
   String text() {

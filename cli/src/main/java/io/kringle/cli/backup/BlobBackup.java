@@ -8,6 +8,9 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TextTable;
 import io.kringle.node.BackupVerifier;
+import io.kringle.node.operations.BackupFormat;
+import io.kringle.node.operations.BackupRun;
+import io.kringle.node.operations.BlobFrames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -23,7 +26,7 @@ import java.util.function.LongConsumer;
  * Copies the content of blobs between a ring and a backup file. The descriptions and names of blobs
  * are replicated data, which every backup contains.
  */
-final class BlobBackup {
+final class BlobBackup implements BackupRun.Blobs {
   private final BlobClient ring;
   private final Set<String> written = new HashSet<>();
   private final List<String> skipped = new ArrayList<>();
@@ -36,22 +39,18 @@ final class BlobBackup {
     ring = new BlobClient(node);
   }
 
-  /** Returns the number of blobs that have been written or restored. */
-  long copied() {
+  @Override
+  public long copied() {
     return copied;
   }
 
-  /** Returns the ids of the blobs that a partial backup lacks. */
-  List<String> skipped() {
+  @Override
+  public List<String> skipped() {
     return List.copyOf(skipped);
   }
 
-  /**
-   * Appends the blobs that exist now and that the file lacks. The arcs then follow in quick
-   * succession, since only the blobs that are stored meanwhile remain. {@code progress} receives
-   * the file's size.
-   */
-  void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
+  @Override
+  public void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
     List<BlobInfo> listed = new ArrayList<>();
     try {
       ring.forEach(listed::add);
@@ -65,8 +64,9 @@ final class BlobBackup {
     }
   }
 
-  /** Appends those of the blobs that the file lacks, and returns false if one has been deleted. */
-  boolean writeMissing(BackupVerifier rows, BackupFormat.FrameWriter file, LongConsumer progress)
+  @Override
+  public boolean writeMissing(
+      BackupVerifier rows, BackupFormat.FrameWriter file, LongConsumer progress)
       throws IOException {
     for (String id : rows.blobs()) {
       if (!written.contains(id)) {

@@ -8,6 +8,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.PartialReads;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.BackupJson;
+import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testkit.Pause;

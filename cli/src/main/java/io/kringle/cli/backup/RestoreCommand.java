@@ -1,5 +1,6 @@
 package io.kringle.cli.backup;
 
+import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
@@ -7,6 +8,9 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.node.operations.BackupEndpoint;
+import io.kringle.node.operations.RestoreRun;
+import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.io.IOException;
@@ -16,6 +20,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongConsumer;
@@ -34,7 +40,7 @@ import picocli.CommandLine.Parameters;
           + " the restore is finished; after an interruption, repeat the same command."
     })
 public final class RestoreCommand implements Callable<Integer> {
-  static final int DEFAULT_EPOCHS = 16;
+  private static final int MAX_IN_FLIGHT = 4;
   private static final int MAX_EPOCHS = 1_024;
 
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -74,7 +80,7 @@ public final class RestoreCommand implements Callable<Integer> {
           "How far the restore advances record versions and fencing tokens, so that none"
               + " issued after the backup is reused: 1 to 1024. Add 16 for each earlier restore of"
               + " this or a later backup whose ring was then used. Default: 16.")
-  private int epochs = DEFAULT_EPOCHS;
+  private int epochs = RestoreRun.DEFAULT_EPOCHS;
 
   @Override
   public Integer call() throws IOException {
@@ -92,15 +98,16 @@ public final class RestoreCommand implements Callable<Integer> {
     BackupEndpoint ring = new HttpBackupEndpoint(client, false, false, Optional.empty());
     BlobBackup blobs = new BlobBackup(client, false);
     VerifiedBackup backup = BackupCommand.verify(file);
-    BackupSummary summary = backup.summary();
+    BackupSummary summary = BackupSummary.of(backup.contents());
     boolean isMerge = prefix.isPresent() || range.isPresent();
     if (isMerge) {
       MergeConsent.require(acceptDataLoss);
     }
     Progress progress = Progress.of("bytes restored", summary.bytes());
-    ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);
+    ExecutorService writers = Executors.newFixedThreadPool(MAX_IN_FLIGHT);
     try (InputStream in = ProgressInputStream.open(file)) {
-      RestoreRun run = new RestoreRun(ring, backup, epochs, writers, progress.andThen(pacer));
+      RestoreRun run =
+          new RestoreRun(ring, backup, epochs, concurrently(writers), progress.andThen(pacer));
       if (isMerge) {
         long merged = run.merge(in, prefix.orElse(""), ids);
         progress.finish();
@@ -124,6 +131,21 @@ public final class RestoreCommand implements Callable<Integer> {
       writers.shutdownNow();
     }
     return Exit.DONE;
+  }
+
+  private static RestoreRun.Writers concurrently(Executor threads) {
+    BoundedOperations writes = new BoundedOperations(MAX_IN_FLIGHT);
+    return new RestoreRun.Writers() {
+      @Override
+      public void submit(Runnable write) {
+        writes.submit(() -> CompletableFuture.runAsync(write, threads));
+      }
+
+      @Override
+      public void await() {
+        writes.await();
+      }
+    };
   }
 
   private static Arc parse(String range) {

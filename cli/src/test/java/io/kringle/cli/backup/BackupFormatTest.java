@@ -11,10 +11,13 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.cli.Golden;
-import io.kringle.cli.support.CommandFailure;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
+import io.kringle.node.operations.BackupFormat;
+import io.kringle.node.operations.BlobFrames;
+import io.kringle.node.operations.OperationFailure;
+import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.backup.BackupMessage.Content;
 import io.kringle.replication.backup.BackupMessage.Row;
@@ -96,11 +99,13 @@ final class BackupFormatTest {
   void theFormatIsStable() throws IOException {
     byte[] file = sample();
     Golden.check("backup.txt", HexFormat.of().formatHex(file).replaceAll(".{1,64}", "$0\n"));
-    assertThat(verify(file).summary()).isEqualTo(new BackupSummary(1, 1, 1, 0, file.length));
+    assertThat(BackupSummary.of(verify(file).contents()))
+        .isEqualTo(new BackupSummary(1, 1, 1, 0, file.length));
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
       new SimulatedEndpoint(ring).restore(file);
       assertThat(ring.node(0).store().get("key").await().version()).isEqualTo((16L << 40) + 5);
-      BackupSummary again = verify(new SimulatedEndpoint(ring).backup()).summary();
+      BackupSummary again =
+          BackupSummary.of(verify(new SimulatedEndpoint(ring).backup()).contents());
       assertThat(again).isEqualTo(new BackupSummary(1, 1, 1, 0, again.bytes()));
     }
   }
@@ -154,7 +159,7 @@ final class BackupFormatTest {
     verify(file).forEachPage(new ByteArrayInputStream(file), bytes -> {}, pages::add);
 
     assertThat(pages).singleElement().isNotEqualTo(page);
-    assertThat(verify(file).summary().records()).isZero();
+    assertThat(BackupSummary.of(verify(file).contents()).records()).isZero();
     assertRefused("overlap", prefixed(file(Id.ZERO), section, rows, finished));
     assertRefused(
         "unknown frame", prefixed(sample(), new BackupFormat.Frame(restart.type(), page)));
@@ -224,10 +229,13 @@ final class BackupFormatTest {
     var abandoned = new BackupFormat.Frame(BackupFormat.ABANDONED, new byte[0]);
     var whole = new BackupFormat.Frame(BackupFormat.CONTENT, content);
 
-    assertThat(verify(plain).summary().blobs()).isZero();
+    assertThat(BackupSummary.of(verify(plain).contents()).blobs()).isZero();
     assertRefused("lacks its content", prefixed(plain, promise));
     assertRefused("lacks its content", prefixed(plain, promise, header, abandoned));
-    assertThat(verify(prefixed(plain, promise, header, abandoned, header, whole)).summary().blobs())
+    assertThat(
+            BackupSummary.of(
+                    verify(prefixed(plain, promise, header, abandoned, header, whole)).contents())
+                .blobs())
         .isOne();
   }
 
@@ -259,7 +267,7 @@ final class BackupFormatTest {
 
   private static void assertRefused(String reason, byte[] file) {
     assertThatThrownBy(() -> verify(file))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(OperationFailure.class)
         .hasMessageContaining(reason);
   }
 }

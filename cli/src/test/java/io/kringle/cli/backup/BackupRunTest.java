@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleStore;
+import io.kringle.node.operations.BackupRun;
 import io.kringle.spi.BackupService;
 import io.kringle.testing.SimulatedRing;
 import java.io.ByteArrayOutputStream;

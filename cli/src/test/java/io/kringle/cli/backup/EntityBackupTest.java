@@ -97,7 +97,7 @@ final class EntityBackupTest {
     tell(ring, "stateless", new DepositLater(2));
     ring.run(Duration.ofSeconds(10));
     byte[] file = new SimulatedEndpoint(ring).backup();
-    assertThat(SimulatedEndpoint.verify(file).summary().records()).isOne();
+    assertThat(SimulatedEndpoint.verify(file).contents().counts().records()).isOne();
 
     SimulatedRing<Kringle> other = restored(file);
     other.run(Duration.ofSeconds(18));

@@ -15,7 +15,6 @@ import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.ScanOptions;
-import io.kringle.http.model.RingJson;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
@@ -136,8 +135,7 @@ final class LostRangeTest {
     Duration before = ring.now();
     byte[] file = endpoint.backup();
     assertThat(ring.now().minus(before)).isLessThan(Duration.ofSeconds(5));
-    assertThat(SimulatedEndpoint.verify(file).summary().missing())
-        .map(RingJson.Range::toApi)
+    assertThat(SimulatedEndpoint.verify(file).contents().missing())
         .containsExactlyInAnyOrderElementsOf(missing);
     try (SimulatedRing<Kringle> restored = SimulatedRing.builder().nodes(1).start()) {
       new SimulatedEndpoint(restored).restore(file);
@@ -221,11 +219,7 @@ final class LostRangeTest {
     endpoint.reader = (ignored, cursor) -> service.readSetAside(number, cursor);
     byte[] file = endpoint.backup();
     List<String> saved = new ArrayList<>(KEYS);
-    saved.removeAll(
-        keysIn(
-            SimulatedEndpoint.verify(file).summary().missing().stream()
-                .map(RingJson.Range::toApi)
-                .toList()));
+    saved.removeAll(keysIn(SimulatedEndpoint.verify(file).contents().missing()));
     assertThat(endpoint.merge(file, "")).isPositive().isEqualTo(saved.size());
     saved.forEach(key -> assertThat(store().get(key).await().text()).contains("old"));
 

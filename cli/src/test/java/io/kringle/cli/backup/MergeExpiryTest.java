@@ -57,7 +57,7 @@ final class MergeExpiryTest {
 
     assertThat(store.count("k/").await()).isEqualTo(5_000);
     assertThat(merged).isZero();
-    assertThat(SimulatedEndpoint.verify(file).summary().records()).isZero();
+    assertThat(SimulatedEndpoint.verify(file).contents().counts().records()).isZero();
     assertThat(file.length).isLessThan(100_000);
   }
 

@@ -30,6 +30,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.Schemas;
+import io.kringle.node.operations.BackupFormat;
 import io.kringle.replication.backup.BackupMessage.Content;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.messages.stored.CollectionClock;
@@ -307,7 +308,8 @@ final class RestoreTest {
     rings.add(restored);
     Stored garbage = new Stored.CollectionItem(0, Bytes.of(new byte[] {-1, -1, -1}));
     byte[] file = forged(backup(original), row -> new Row(row.key(), garbage));
-    assertThat(SimulatedEndpoint.verify(file).summary().items()).isGreaterThan(4);
+    assertThat(BackupSummary.of(SimulatedEndpoint.verify(file).contents()).items())
+        .isGreaterThan(4);
 
     new SimulatedEndpoint(restored).restore(file);
 
@@ -467,7 +469,8 @@ final class RestoreTest {
     assertThat(endpoint.restore(file)).isTrue();
     restored.lose(0);
     assertThat(node.store().forEach("key/", entry -> {}).await()).isEqualTo(60);
-    assertThat(SimulatedEndpoint.verify(endpoint.backup()).summary().messages()).isEqualTo(60);
+    assertThat(BackupSummary.of(SimulatedEndpoint.verify(endpoint.backup()).contents()).messages())
+        .isEqualTo(60);
 
     node.store().put("key/1", "newer").await();
     assertThat(endpoint.restore(file)).isFalse();

@@ -3,6 +3,10 @@ package io.kringle.cli.backup;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.node.operations.BackupEndpoint;
+import io.kringle.node.operations.BackupRun;
+import io.kringle.node.operations.RestoreRun;
+import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.ring.Arc;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
@@ -55,7 +59,7 @@ final class SimulatedEndpoint implements BackupEndpoint {
 
   private RestoreRun run(byte[] file) throws IOException {
     return new RestoreRun(
-        this, verify(file), RestoreCommand.DEFAULT_EPOCHS, Runnable::run, bytes -> {});
+        this, verify(file), RestoreRun.DEFAULT_EPOCHS, RestoreRun.Writers.SEQUENTIAL, bytes -> {});
   }
 
   @Override

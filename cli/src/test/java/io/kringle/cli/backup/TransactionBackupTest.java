@@ -77,7 +77,8 @@ final class TransactionBackupTest {
   }
 
   private static List<Integer> restoredBalances(byte[] file) throws IOException {
-    assertThat(SimulatedEndpoint.verify(file).summary().records()).isEqualTo(ACCOUNTS.size());
+    assertThat(SimulatedEndpoint.verify(file).contents().counts().records())
+        .isEqualTo(ACCOUNTS.size());
     try (SimulatedRing<Kringle> other = SimulatedRing.builder().nodes(1).start()) {
       new SimulatedEndpoint(other).restore(file);
       List<Integer> balances =

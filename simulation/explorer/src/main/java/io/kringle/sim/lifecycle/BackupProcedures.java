@@ -1,8 +1,11 @@
 package io.kringle.sim.lifecycle;
 
-import io.kringle.node.BackupVerifier;
+import io.kringle.common.Bytes;
+import io.kringle.node.operations.BackupEndpoint;
+import io.kringle.node.operations.BackupRun;
+import io.kringle.node.operations.RestoreRun;
+import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Id;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.Fleet;
 import io.kringle.sim.fleet.RingContext;
@@ -10,21 +13,22 @@ import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.sim.fleet.Traffic;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Carries out {@link Procedure#RESTORE} and {@link Procedure#MERGE} as the commands do. */
+/**
+ * Carries out {@link Procedure#RESTORE} and {@link Procedure#MERGE} with the code of the commands.
+ */
 record BackupProcedures(
-    RingContext context,
-    Fleet fleet,
-    OperatorTerminal terminal,
-    Operator operator,
-    Traffic traffic) {
-
-  /** The default of {@code restore --skip-epochs}. */
-  private static final int EPOCHS = 16;
+    RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator, Traffic traffic)
+    implements BackupEndpoint {
 
   private static final int MAX_MEMBERS = 5;
 
@@ -34,7 +38,7 @@ record BackupProcedures(
   private static final Duration MIN_TIME = Duration.ofMillis(100);
   private static final Duration MAX_AGE = Duration.ofSeconds(30);
 
-  private record Backup(long beganNanos, List<BackupService.Page> pages, RestorePlan plan) {}
+  private record Backup(long beganNanos, Bytes file) {}
 
   void restore() {
     Backup backup = backUp();
@@ -57,23 +61,7 @@ record BackupProcedures(
     operator.install(members, clients);
     operator.endCalm();
     terminal.note("restore");
-    RestorePlan plan = backup.plan;
-    var unused =
-        terminal.insist(
-            "the restore to begin", node -> node.feature(BackupService.class).begin(plan));
-    for (BackupService.Page page : backup.pages) {
-      var unusedPage =
-          terminal.insist(
-              "a page to be restored",
-              node ->
-                  node.feature(BackupService.class)
-                      .write(plan, page.content())
-                      .thenApply(done -> true));
-    }
-    var unusedEnd =
-        terminal.insist(
-            "the restore to finish",
-            node -> node.feature(BackupService.class).finish(plan).thenApply(done -> true));
+    load(backup, (run, file) -> run.restore(file));
     traffic.drivers().forEach(Driver::restoreFiles);
     operator.awaitStatus();
     traffic.startApplications();
@@ -91,49 +79,76 @@ record BackupProcedures(
   private void merge(Backup backup, String prefix) {
     context.sleep(context.random().between(Duration.ofSeconds(1), MAX_AGE));
     terminal.note("restore --merge-prefix " + prefix);
-    for (BackupService.Page page : backup.pages) {
-      var unused =
-          terminal.insist(
-              "a page to be merged",
-              node -> node.feature(BackupService.class).merge(backup.plan, prefix, page.content()));
-    }
+    load(backup, (run, file) -> run.merge(file, prefix, Arc.CIRCLE));
   }
 
   /** Takes a backup while the applications run, and lets it age. */
   private Backup backUp() {
     terminal.note("backup --blobs");
     long began = context.now();
-    BackupVerifier verifier = new BackupVerifier();
-    List<BackupService.Page> finished = new ArrayList<>();
-    List<BackupService.Page> section = new ArrayList<>();
-    Optional<String> next = Optional.empty();
-    Optional<String> cut = Optional.empty();
-    do {
-      Optional<String> cursor = next;
-      BackupService.Page page =
-          terminal.insist(
-              "a page of the backup", node -> node.feature(BackupService.class).read(cursor));
-      if (!page.cut().equals(cut)) {
-        cut = page.cut();
-        verifier = new BackupVerifier();
-        finished.clear();
-      }
-      if (page.first()) {
-        section.clear();
-        verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
-      }
-      verifier.page(page.content());
-      section.add(page);
-      if (page.last()) {
-        verifier.finishSection();
-        finished.addAll(section);
-      }
-      next = page.next();
-      context.sleep(context.random().between(MIN_TIME, MAX_PAGE_TIME));
-    } while (next.isPresent());
-    var unused = verifier.finish();
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try {
+      BackupRun.write(
+          this,
+          Optional.empty(),
+          file,
+          bytes -> context.sleep(context.random().between(MIN_TIME, MAX_PAGE_TIME)));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
     traffic.drivers().forEach(driver -> driver.backUpFiles(began));
     context.sleep(context.random().between(MIN_TIME, MAX_AGE));
-    return new Backup(began, finished, verifier.plan(context.random().word(), EPOCHS));
+    return new Backup(began, Bytes.of(file.toByteArray()));
+  }
+
+  private interface Loader {
+    void load(RestoreRun run, InputStream file) throws IOException;
+  }
+
+  private void load(Backup backup, Loader loader) {
+    try {
+      VerifiedBackup verified =
+          VerifiedBackup.read(new ByteArrayInputStream(backup.file.array()), bytes -> {});
+      loader.load(
+          new RestoreRun(
+              this,
+              verified,
+              RestoreRun.DEFAULT_EPOCHS,
+              RestoreRun.Writers.SEQUENTIAL,
+              bytes -> {}),
+          new ByteArrayInputStream(backup.file.array()));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  @Override
+  public BackupService.Page read(Optional<String> cursor) {
+    return insist("a page of the backup", service -> service.read(cursor));
+  }
+
+  @Override
+  public boolean begin(RestorePlan plan) {
+    return insist("the restore to begin", service -> service.begin(plan));
+  }
+
+  @Override
+  public int write(RestorePlan plan, Optional<String> prefix, byte[] content) {
+    return insist(
+        "a page to be written",
+        service ->
+            prefix.isPresent()
+                ? service.merge(plan, prefix.get(), content)
+                : service.write(plan, content).thenApply(done -> 0));
+  }
+
+  @Override
+  public void finish(RestorePlan plan) {
+    var unused =
+        insist("the restore to finish", service -> service.finish(plan).thenApply(done -> true));
+  }
+
+  private <T> T insist(String what, Function<BackupService, CompletionStage<T>> request) {
+    return terminal.insist(what, node -> request.apply(node.feature(BackupService.class)));
   }
 }

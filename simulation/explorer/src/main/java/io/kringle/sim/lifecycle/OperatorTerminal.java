@@ -93,6 +93,11 @@ final class OperatorTerminal {
     return result.get();
   }
 
+  /** Returns why the latest attempt or command has no result. */
+  String lastError() {
+    return lastError;
+  }
+
   /** Gives the reason why an attempt has no result. */
   <T> Optional<T> failed(String reason) {
     lastError = reason;

@@ -1,5 +1,6 @@
 package io.kringle.sim.run;
 
+import io.kringle.node.operations.OperationFailure;
 import io.kringle.sim.faults.AllFaults;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.Fleet;
@@ -64,7 +65,7 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
             procedures.ifPresentOrElse(Procedures::run, () -> serveUnderFaults(context, traffic));
             traffic.audit();
             return checkHistories(context, traffic);
-          } catch (RingContext.Abort abort) {
+          } catch (RingContext.Abort | OperationFailure abort) {
             return checkHistories(context, traffic)
                 .or(() -> Optional.ofNullable(abort.getMessage()));
           }

@@ -1,4 +1,4 @@
-package io.kringle.cli.backup;
+package io.kringle.node.operations;
 
 import io.kringle.BlobOptions;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  * Writes and reads a blob in a backup file: one frame that describes it, followed by frames with
  * its content. Invalid input causes an {@link IllegalArgumentException}.
  */
-final class BlobFrames {
+public final class BlobFrames {
   static final int ID_BYTES = 32;
   private static final int HEADER_BYTES = ID_BYTES + Long.BYTES + Integer.BYTES;
   private static final int CHUNK_BYTES = 256 << 10;
@@ -20,8 +20,8 @@ final class BlobFrames {
   private BlobFrames() {}
 
   /** The description of a blob in a backup file. */
-  record Header(String id, long length, int copies) {
-    Header {
+  public record Header(String id, long length, int copies) {
+    public Header {
       if (id.length() != 2 * ID_BYTES
           || length < 0
           || copies < 1
@@ -40,7 +40,7 @@ final class BlobFrames {
       return new Header(HexFormat.of().formatHex(id), fields.getLong(), fields.getInt());
     }
 
-    byte[] encode() {
+    public byte[] encode() {
       return ByteBuffer.allocate(HEADER_BYTES)
           .put(HexFormat.of().parseHex(id))
           .putLong(length)
@@ -50,7 +50,7 @@ final class BlobFrames {
   }
 
   /** Appends a blob to a file; {@code progress} receives the size of the file. */
-  static void write(
+  public static void write(
       BackupFormat.FrameWriter file, Header blob, InputStream content, LongConsumer progress)
       throws IOException {
     file.write(BackupFormat.BLOB, blob.encode());

@@ -1,4 +1,4 @@
-package io.kringle.cli.backup;
+package io.kringle.node.operations;
 
 import io.kringle.common.Sha256;
 import io.kringle.spi.BackupService;
@@ -18,37 +18,37 @@ import java.util.zip.CRC32C;
  * length, a payload and a CRC-32C of these three. The last frame holds the SHA-256 of all earlier
  * bytes. docs/internals/backup.md describes the payloads.
  */
-final class BackupFormat {
+public final class BackupFormat {
   /** Starts a section, and discards an unfinished one; the payload is its range of ids. */
-  static final byte SECTION = 'S';
+  public static final byte SECTION = 'S';
 
   /** Discards all earlier sections, because the backup has started again; blobs remain. */
-  static final byte RESTART = 'R';
+  public static final byte RESTART = 'R';
 
-  static final byte PAGE = 'P';
+  public static final byte PAGE = 'P';
 
   /** Stands for a whole section that a partial backup lacks; the payload is its range of ids. */
-  static final byte MISSING = 'M';
+  public static final byte MISSING = 'M';
 
   /** Finishes a section. */
-  static final byte FINISHED = 'F';
+  public static final byte FINISHED = 'F';
 
   /** The first frame of a file that promises the content of every blob that it describes. */
-  static final byte WITH_BLOBS = 'W';
+  public static final byte WITH_BLOBS = 'W';
 
   /** Starts the content of a blob, before, within or after any section. */
-  static final byte BLOB = 'B';
+  public static final byte BLOB = 'B';
 
   /** The next bytes of the latest blob. */
-  static final byte CONTENT = 'C';
+  public static final byte CONTENT = 'C';
 
   /** Ends the content of a blob early, and discards it. */
-  static final byte ABANDONED = 'A';
+  public static final byte ABANDONED = 'A';
 
   /** Names a blob whose content a partial backup lacks; the payload is its id. */
-  static final byte LOST_BLOB = 'L';
+  public static final byte LOST_BLOB = 'L';
 
-  static final byte END = 'E';
+  public static final byte END = 'E';
 
   private static final byte[] HEADER = "kringle backup 1\n".getBytes(StandardCharsets.US_ASCII);
   private static final int HEAD_BYTES = 1 + Integer.BYTES;
@@ -57,7 +57,7 @@ final class BackupFormat {
 
   /** A frame whose checksum is correct. */
   @SuppressWarnings("ArrayRecordComponent") // Justification: frames are never compared.
-  record Frame(byte type, byte[] payload) {}
+  public record Frame(byte type, byte[] payload) {}
 
   private static byte[] encode(byte type, byte[] payload) {
     ByteBuffer frame = ByteBuffer.allocate(HEAD_BYTES + payload.length + Integer.BYTES);
@@ -68,16 +68,16 @@ final class BackupFormat {
   }
 
   /** Writes frames to a stream. */
-  static final class FrameWriter {
+  public static final class FrameWriter {
     private final OutputStream out;
     private final MessageDigest digest = Sha256.newDigest();
     private long size;
 
-    FrameWriter(OutputStream out) {
+    public FrameWriter(OutputStream out) {
       this.out = out;
     }
 
-    void write(byte type, byte[] payload) throws IOException {
+    public void write(byte type, byte[] payload) throws IOException {
       if (size == 0) {
         append(HEADER);
       }
@@ -91,23 +91,23 @@ final class BackupFormat {
     }
 
     /** Writes the last frame, without which no reader accepts the file. */
-    void end() throws IOException {
+    public void end() throws IOException {
       write(END, digest.digest());
       out.flush();
     }
 
-    long size() {
+    public long size() {
       return size;
     }
   }
 
   /** Reads frames from a stream. */
-  static final class FrameReader {
+  public static final class FrameReader {
     private final DataInputStream in;
     private final MessageDigest digest = Sha256.newDigest();
     private long size;
 
-    FrameReader(InputStream in) {
+    public FrameReader(InputStream in) {
       this.in = new DataInputStream(in);
     }
 
@@ -116,7 +116,7 @@ final class BackupFormat {
      *
      * @throws IllegalArgumentException if the file is truncated or altered
      */
-    Frame next() throws IOException {
+    public Frame next() throws IOException {
       if (size == 0) {
         if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
           throw new IllegalArgumentException(
@@ -152,7 +152,7 @@ final class BackupFormat {
       }
     }
 
-    long size() {
+    public long size() {
       return size;
     }
   }

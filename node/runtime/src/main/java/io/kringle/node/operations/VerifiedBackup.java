@@ -1,6 +1,5 @@
-package io.kringle.cli.backup;
+package io.kringle.node.operations;
 
-import io.kringle.cli.support.CommandFailure;
 import io.kringle.node.BackupVerifier;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** A backup file that has been read once from start to end, and found complete and intact. */
-final class VerifiedBackup {
+public final class VerifiedBackup {
   private BackupVerifier verifier = new BackupVerifier();
 
   /** The finished sections, by their position in the file. */
@@ -42,14 +41,14 @@ final class VerifiedBackup {
    * Reads and checks a whole file.
    *
    * @param progress receives the number of bytes read
-   * @throws CommandFailure if the file is truncated, altered or invalid
+   * @throws OperationFailure if the file is truncated, altered or invalid
    */
-  static VerifiedBackup read(InputStream in, LongConsumer progress) throws IOException {
+  public static VerifiedBackup read(InputStream in, LongConsumer progress) throws IOException {
     VerifiedBackup backup = new VerifiedBackup();
     try {
       backup.check(new BackupFormat.FrameReader(in), progress);
     } catch (IllegalArgumentException fault) {
-      throw CommandFailure.failed("the file is not a usable backup: " + fault.getMessage());
+      throw new OperationFailure("the file is not a usable backup: " + fault.getMessage());
     }
     return backup;
   }
@@ -105,16 +104,16 @@ final class VerifiedBackup {
   }
 
   /** Receives a blob, whose content it need not read. */
-  interface BlobConsumer {
+  public interface BlobConsumer {
     void accept(BlobFrames.Header blob, InputStream content) throws IOException;
   }
 
   /**
    * Reads the file again, and passes on the pages of the finished sections.
    *
-   * @throws CommandFailure if the file has changed since it was verified
+   * @throws OperationFailure if the file has changed since it was verified
    */
-  void forEachPage(InputStream in, LongConsumer progress, Consumer<byte[]> action)
+  public void forEachPage(InputStream in, LongConsumer progress, Consumer<byte[]> action)
       throws IOException {
     BackupFormat.FrameReader reader = new BackupFormat.FrameReader(in);
     long done = 0;
@@ -130,7 +129,8 @@ final class VerifiedBackup {
   }
 
   /** Like {@link #forEachPage}, for the whole blobs; {@code progress} counts all pages first. */
-  void forEachBlob(InputStream in, LongConsumer progress, BlobConsumer action) throws IOException {
+  public void forEachBlob(InputStream in, LongConsumer progress, BlobConsumer action)
+      throws IOException {
     if (wholeBlobs.isEmpty()) {
       return;
     }
@@ -166,8 +166,8 @@ final class VerifiedBackup {
     }
   }
 
-  private static CommandFailure changed() {
-    return CommandFailure.failed("the file has changed since it was verified");
+  private static OperationFailure changed() {
+    return new OperationFailure("the file has changed since it was verified");
   }
 
   /** Returns a page with only those rows of this one that lie in a range. */
@@ -180,21 +180,21 @@ final class VerifiedBackup {
   }
 
   /** Returns the plan for restoring this file, which is the same in every run. */
-  RestorePlan plan(int epochs) {
+  public RestorePlan plan(int epochs) {
     try {
       return verifier.plan(ByteBuffer.wrap(digest).getLong() >>> Short.SIZE, epochs);
     } catch (IllegalArgumentException outOfRange) {
-      throw CommandFailure.failed(String.valueOf(outOfRange.getMessage()));
+      throw new OperationFailure(String.valueOf(outOfRange.getMessage()));
     }
   }
 
   /** Returns a name of a blob that the backup names but does not describe. */
-  Optional<String> nameOfUndescribedBlob(String id) {
+  public Optional<String> nameOfUndescribedBlob(String id) {
     return verifier.nameOfUndescribedBlob(id);
   }
 
-  BackupSummary summary() {
-    return BackupSummary.of(
+  public BackupContents contents() {
+    return new BackupContents(
         verifier.finish(),
         verifier.missing(),
         List.copyOf(lostBlobs),

@@ -1,6 +1,5 @@
-package io.kringle.cli.backup;
+package io.kringle.node.operations;
 
-import io.kringle.cli.support.CommandFailure;
 import io.kringle.node.BackupVerifier;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -16,9 +15,25 @@ import java.util.function.LongConsumer;
  * Writes a backup of all data in a ring to an output stream, one page at a time. It applies the
  * same checks as a restore, and writes the last frame only if all of them pass.
  */
-final class BackupRun {
+public final class BackupRun {
   /** The maximum number of times that one section, or the whole backup, is started. */
   private static final int MAX_ATTEMPTS = 10;
+
+  /** Copies the content of blobs into a backup file. */
+  public interface Blobs {
+    /** Writes the blobs that the ring lists now, unless they are written. */
+    void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException;
+
+    /** Writes the blobs that the rows describe, and returns false if one of them is deleted. */
+    boolean writeMissing(BackupVerifier rows, BackupFormat.FrameWriter file, LongConsumer progress)
+        throws IOException;
+
+    /** Returns the ids of the blobs whose content a partial backup lacks. */
+    List<String> skipped();
+
+    /** Returns the number of blobs that are written. */
+    long copied();
+  }
 
   private BackupRun() {}
 
@@ -28,8 +43,8 @@ final class BackupRun {
    * @param blobs the source of the blobs' content, if the backup includes it
    * @param progress receives the number of bytes written after each page, and may block
    */
-  static BackupSummary write(
-      BackupEndpoint ring, Optional<BlobBackup> blobs, OutputStream out, LongConsumer progress)
+  public static BackupContents write(
+      BackupEndpoint ring, Optional<Blobs> blobs, OutputStream out, LongConsumer progress)
       throws IOException {
     BackupFormat.FrameWriter file = new BackupFormat.FrameWriter(out);
     BackupVerifier verifier = new BackupVerifier();
@@ -100,16 +115,16 @@ final class BackupRun {
     }
     BackupVerifier.Counts counts = verifier.finish();
     file.end();
-    return BackupSummary.of(
+    return new BackupContents(
         counts,
         verifier.missing(),
-        blobs.map(BlobBackup::skipped).orElse(List.of()),
-        blobs.map(BlobBackup::copied).orElse(0L),
+        blobs.map(Blobs::skipped).orElse(List.of()),
+        blobs.map(Blobs::copied).orElse(0L),
         file.size());
   }
 
-  private static CommandFailure interrupted(String what, Optional<BlobBackup> blobs) {
-    return CommandFailure.failed(
+  private static OperationFailure interrupted(String what, Optional<Blobs> blobs) {
+    return new OperationFailure(
         "%s was interrupted %d times; retry when the ring is stable%s"
             .formatted(
                 what, MAX_ATTEMPTS, blobs.isPresent() ? " and fewer blobs are deleted" : ""));

@@ -1,15 +1,14 @@
-package io.kringle.cli.backup;
+package io.kringle.node.operations;
 
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.Optional;
 
 /**
- * Gives the backup and restore commands blocking access to a node's {@link BackupService}. Each
- * call retries temporary failures, and throws a {@link io.kringle.cli.support.CommandFailure} when
- * it gives up.
+ * Gives a backup or a restore blocking access to a node's {@link BackupService}. Each call retries
+ * temporary failures, and throws an unchecked exception when it gives up.
  */
-interface BackupEndpoint {
+public interface BackupEndpoint {
   BackupService.Page read(Optional<String> cursor);
 
   boolean begin(RestorePlan plan);

@@ -1,0 +1,20 @@
+package io.kringle.node.operations;
+
+import io.kringle.IdRange;
+import io.kringle.node.BackupVerifier;
+import java.util.List;
+
+/**
+ * What a backup file holds.
+ *
+ * @param missing the ranges that a partial backup lacks
+ * @param missingBlobs the ids of the blobs whose content a partial backup lacks
+ * @param blobs the number of blobs with their content
+ * @param bytes the size of the file
+ */
+public record BackupContents(
+    BackupVerifier.Counts counts,
+    List<IdRange> missing,
+    List<String> missingBlobs,
+    long blobs,
+    long bytes) {}
