@@ -6,6 +6,7 @@ import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.SimulatedMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** Puts new blobs, and gets those of any node. The catalog is real, but no bytes move. */
 final class BlobWork implements Work {
@@ -25,23 +25,23 @@ final class BlobWork implements Work {
   private final Map<String, Holder> holders = new HashMap<>();
   private final List<BlobId> acknowledged = new ArrayList<>();
 
-  private record Holder(BooleanSupplier isUp, MemoryEngine.Disk disk) {}
+  private record Holder(SimulatedMachine machine, MemoryEngine.Disk disk) {}
 
   BlobWork(ScaleContext context) {
     this.context = context;
   }
 
   @Override
-  public void install(ScaleNode node, BooleanSupplier isUp) {
+  public void install(ScaleNode node) {
     MemoryEngine.Disk disk = new MemoryEngine.Disk();
-    holders.put(node.kringle().id(), new Holder(isUp, disk));
+    holders.put(node.kringle().id(), new Holder(node.machine(), disk));
     MemoryEngine.install(
         node.kringle(),
         disk,
         TRANSFER_TIME,
         id ->
             Optional.ofNullable(holders.get(id))
-                .filter(holder -> holder.isUp().getAsBoolean())
+                .filter(holder -> holder.machine().isUp())
                 .map(Holder::disk));
   }
 

@@ -4,7 +4,6 @@ import io.kringle.CallOptions;
 import io.kringle.KringleService;
 import io.kringle.ring.Id;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 
 /** Calls a service that every node handles, at the owners of random keys. */
 final class CallWork implements Work {
@@ -23,7 +22,7 @@ final class CallWork implements Work {
 
   /** A node owns keys from the moment at which it joins. */
   @Override
-  public void install(ScaleNode node, BooleanSupplier isUp) {
+  public void install(ScaleNode node) {
     var unused = service(node).handle(request -> request);
   }
 

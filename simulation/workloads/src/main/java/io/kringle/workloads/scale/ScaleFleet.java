@@ -1,10 +1,17 @@
 package io.kringle.workloads.scale;
 
 import io.kringle.Kringle;
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
-import io.kringle.testing.RingInspector;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.WorldFilter;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.StackFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +21,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** Starts the nodes of a run, and replaces some of them while they work. */
-final class ScaleFleet {
+final class ScaleFleet implements Fleet.Listener {
   /** A ring grows by this share of its size in each second, so that large rings form quickly. */
   private static final double GROWTH = 0.05;
 
@@ -32,6 +39,7 @@ final class ScaleFleet {
   private final ScaleContext context;
   private final List<Work> work;
   private final List<ScaleNode> nodes = new ArrayList<>();
+  private final Fleet fleet;
   private final SimulatedRing<Kringle> ring;
 
   /** The slot of the node that is being created. */
@@ -45,21 +53,23 @@ final class ScaleFleet {
     this.plan = plan;
     this.context = context;
     this.work = work;
-    ring =
-        SimulatedRing.builder()
-            .nodes(1)
-            .inlineHandlers()
-            .withoutLogs()
-            .set("transport.max-connections", plan.maxConnections())
-            .beforeJoin(this::created)
-            .startIn(context.simulation());
+    fleet =
+        new Fleet(
+            new RunContext(context.simulation(), new KryoCodec(Schemas.all()), WorldFilter.NONE));
+    fleet.found(
+        SimulatedRing.builder().set("transport.max-connections", plan.maxConnections()),
+        StackFilter.NONE,
+        this);
+    ring = fleet.ring();
+    nodes.get(0).machine().disable();
     context.joined(nodes.get(0));
   }
 
-  private void created(Kringle kringle) {
-    ScaleNode node = new ScaleNode(nodes.size(), nextSlot, kringle);
+  @Override
+  public void created(Application process) {
+    ScaleNode node = new ScaleNode(process, nextSlot);
     nodes.add(node);
-    work.forEach(each -> each.install(node, () -> ring.isUp(node.number())));
+    work.forEach(each -> each.install(node));
   }
 
   SimulatedRing<Kringle> ring() {
@@ -103,17 +113,20 @@ final class ScaleFleet {
   }
 
   private List<ArcStatus> arcs(ScaleNode node) {
-    return RingInspector.arcs(ring, node.number());
+    return node.machine().arcs();
   }
 
   private void add(int slot) {
     nextSlot = slot;
-    ScaleNode node = nodes.get(ring.add());
+    SimulatedMachine machine = fleet.add(false);
+    // A new process would be a second node in the slot.
+    machine.disable();
+    ScaleNode node = nodes.get(machine.number());
     context
         .outcomes()
         .follow(
             Operation.of(node, "join", node.id()),
-            ring.joined(node.number()),
+            ring.joined(node.machine().number()),
             kringle -> {
               context.joined(node);
               if (isWorking) {
@@ -184,11 +197,12 @@ final class ScaleFleet {
 
   private void replace(ScaleNode node) {
     context.departed(node, arcs(node).stream().map(ArcStatus::arc).toList());
+
     switch (replaced++ % 3) {
-      case 0 -> ring.vanish(node.number());
-      case 1 -> ring.crash(node.number());
+      case 0 -> node.machine().vanish();
+      case 1 -> node.machine().kill();
       default -> {
-        var unused = ring.leave(node.number());
+        var unused = node.kringle().leave();
       }
     }
     add(node.slot());

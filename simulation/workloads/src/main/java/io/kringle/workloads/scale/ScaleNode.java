@@ -2,28 +2,27 @@ package io.kringle.workloads.scale;
 
 import io.kringle.Kringle;
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.SimulatedMachine;
 
 /** A node and its application. A node that replaces another one takes over its slot. */
 final class ScaleNode {
   /** The nodes of a team share a prefix, a topic, a queue and a lock. */
   private static final int TEAM_SIZE = 10;
 
-  private final int number;
+  private final Application process;
   private final int slot;
-  private final Kringle kringle;
   private final Id id;
   private boolean hasDeparted;
 
-  ScaleNode(int number, int slot, Kringle kringle) {
-    this.number = number;
+  ScaleNode(Application process, int slot) {
+    this.process = process;
     this.slot = slot;
-    this.kringle = kringle;
-    id = Id.ofHex(kringle.id());
+    id = Id.ofHex(kringle().id());
   }
 
-  /** Returns the number of the node in the simulated ring. */
-  int number() {
-    return number;
+  SimulatedMachine machine() {
+    return process.machine();
   }
 
   int slot() {
@@ -35,7 +34,7 @@ final class ScaleNode {
   }
 
   Kringle kringle() {
-    return kringle;
+    return process.kringle();
   }
 
   Id id() {
@@ -53,6 +52,6 @@ final class ScaleNode {
 
   @Override
   public String toString() {
-    return "node" + number;
+    return process.toString();
   }
 }

@@ -93,16 +93,13 @@ public final class ScaleSimulation {
   }
 
   private List<Object> roots(ScaleNode node) {
-    return List.of(RingInspector.stack(fleet.ring(), node.number()), node.kringle());
+    return List.of(node.machine().stack(), node.kringle());
   }
 
   private void measureState(ScaleNode node) {
     state.count(node.id(), roots(node));
-    connections.accept(RingInspector.connections(fleet.ring(), node.number()));
-    stored.accept(
-        RingInspector.arcs(fleet.ring(), node.number()).stream()
-            .mapToLong(ArcStatus::records)
-            .sum());
+    connections.accept(RingInspector.connections(fleet.ring(), node.machine().number()));
+    stored.accept(node.machine().arcs().stream().mapToLong(ArcStatus::records).sum());
   }
 
   /**

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateCensus {
   private static final List<String> OUTSIDE =
-      Stream.of("codec", "storage", "testing", "testkit", "workloads")
+      Stream.of("codec", "sim", "storage", "testing", "testkit", "workloads")
           .map(name -> "io.kringle." + name + ".")
           .toList();
 

@@ -1,11 +1,11 @@
 package io.kringle.workloads.scale;
 
-import java.util.function.BooleanSupplier;
-
-/** Uses one feature through its Java API. What a node does must not depend on the ring's size. */
+/**
+ * Puts the load of one feature on every node. What a node does must not depend on the ring's size.
+ */
 interface Work {
   /** Equips a node before it joins the ring. */
-  default void install(ScaleNode node, BooleanSupplier isUp) {}
+  default void install(ScaleNode node) {}
 
   /** Begins what a node does only once, and what costs more in a larger ring. */
   default void prepare(ScaleNode node) {}

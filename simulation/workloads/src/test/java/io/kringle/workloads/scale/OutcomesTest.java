@@ -2,14 +2,17 @@ package io.kringle.workloads.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.sim.Report;
+import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.workload.RunConfig;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.StackFilter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,14 +21,20 @@ import org.junit.jupiter.api.Test;
 class OutcomesTest {
   private static final List<Arc> DEPARTED = List.of(new Arc(at(10), at(20)));
 
-  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start();
-  private final ScaleNode node = new ScaleNode(0, 0, ring.node(0));
+  private final Fleet fleet = foundRing();
+  private final ScaleNode node = new ScaleNode(fleet.joined().get(0), 0);
   private Duration now = Duration.ZERO;
   private final Outcomes outcomes = new Outcomes(() -> now.toNanos());
 
   @AfterEach
   void close() {
-    ring.close();
+    fleet.close();
+  }
+
+  private static Fleet foundRing() {
+    Fleet fleet = new Fleet(RunConfig.of(1, Set.of()).newContext());
+    fleet.found(SimulatedRing.builder(), StackFilter.NONE, new Fleet.Listener() {});
+    return fleet;
   }
 
   private static Id at(long position) {
