@@ -1,6 +1,6 @@
 /**
- * The base of the simulations of {@code kringle sim}: simulated processes, seeded randomness, logs
- * and statistics.
+ * The base of the simulations of {@code kringle sim}: machines, seeded randomness, logs and
+ * statistics.
  */
 @NullMarked
 package io.kringle.sim;

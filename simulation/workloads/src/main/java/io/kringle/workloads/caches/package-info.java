@@ -1,4 +1,4 @@
-/** The activity and the checkers of caches in {@code kringle sim lifecycle}. */
+/** The driver and the checkers of caches. */
 @NullMarked
 package io.kringle.workloads.caches;
 

@@ -1,4 +1,4 @@
-/** The activity of durable entities in the lifecycle simulation, and its checker. */
+/** The driver of durable entities, and its checker. */
 @NullMarked
 package io.kringle.workloads.entities;
 
