@@ -2,8 +2,8 @@ package io.kringle.workloads.store;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Codec;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.WorldFilter;
@@ -94,7 +94,7 @@ class PlantedBugsTest {
                   message instanceof LogMessage.Append append && !append.entries().isEmpty()
               : message ->
                   message instanceof RoutingMessage.Reply reply
-                      && CODEC.decode(reply.body().array()) instanceof RecordMessage.WriteReply);
+                      && CODEC.decode(reply.body().array()) instanceof DataReply.WriteReply);
     }
 
     RunConfig config(long seed) {
