@@ -56,7 +56,7 @@ public final class LeaderMemory {
   private int unloaded;
 
   /** State in the memory of a leader. Its sizes must be cheap to compute. */
-  public interface Holder {
+  public interface MemoryUser {
     /** Returns the bytes that work in progress needs. */
     long requiredBytes();
 
@@ -86,7 +86,7 @@ public final class LeaderMemory {
   }
 
   /** Starts to account for a state, which is measured when it is first touched. */
-  public Account open(Holder holder) {
+  public Account open(MemoryUser holder) {
     refresh();
     if (cached > cacheLimit()) {
       // One step may load many states, so this cannot wait.
@@ -104,7 +104,7 @@ public final class LeaderMemory {
     return account;
   }
 
-  private record Cache(LongSupplier bytes, Runnable shrink) implements Holder {
+  private record Cache(LongSupplier bytes, Runnable shrink) implements MemoryUser {
     @Override
     public long requiredBytes() {
       return 0;
@@ -133,12 +133,12 @@ public final class LeaderMemory {
 
   /** The share of one state in the budget. */
   public final class Account {
-    private final Holder holder;
+    private final MemoryUser holder;
     private long requiredBytes;
     private long cachedBytes;
     private String owner = FairShare.ANONYMOUS;
 
-    private Account(Holder holder) {
+    private Account(MemoryUser holder) {
       this.holder = holder;
     }
 

@@ -17,7 +17,7 @@ final class LeaderMemoryTest {
   private final List<State> dropped = new ArrayList<>();
   private final List<State> unloaded = new ArrayList<>();
 
-  private final class State implements LeaderMemory.Holder {
+  private final class State implements LeaderMemory.MemoryUser {
     final LeaderMemory.Account account = memory.open(this);
     long required;
     long cached;

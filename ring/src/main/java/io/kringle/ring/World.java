@@ -92,8 +92,8 @@ public interface World extends Scheduler {
   }
 
   /** Returns the name service. */
-  default Resolver resolver() {
-    return Resolver.NONE;
+  default HostResolver resolver() {
+    return HostResolver.NONE;
   }
 
   /** Returns the node's connections. */

@@ -88,8 +88,8 @@ public final class RecordingWorld implements World {
   }
 
   @Override
-  public Resolver resolver() {
-    return new Resolver() {
+  public HostResolver resolver() {
+    return new HostResolver() {
       @Override
       public boolean isName(Endpoint endpoint) {
         return names.containsKey(endpoint);

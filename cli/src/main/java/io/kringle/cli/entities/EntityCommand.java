@@ -36,7 +36,7 @@ public final class EntityCommand {
   }
 
   /** The arguments that {@code ask} and {@code tell} share. */
-  static final class Call extends Address {
+  static final class CommandArguments extends Address {
     @Parameters(
         index = "2",
         arity = "0..1",
@@ -78,13 +78,13 @@ public final class EntityCommand {
       description =
           "Send a command to an entity, and print its reply; exit 3 if the type is not registered,"
               + " and 6 after an expected error.")
-  void ask(@Mixin ClientOptions node, @Mixin Call call) {
+  void ask(@Mixin ClientOptions node, @Mixin CommandArguments call) {
     node.printValue(call.send(node, false).body(), call::describe);
   }
 
   @Command(
       description = "Send a command that needs no reply, and wait until the entity has handled it.")
-  void tell(@Mixin ClientOptions node, @Mixin Call call) {
+  void tell(@Mixin ClientOptions node, @Mixin CommandArguments call) {
     call.send(node, true);
     node.print(Map.of("handled", true), "handled");
   }

@@ -23,9 +23,9 @@ final class AuthFailureLimiter {
   private final LongSupplier nanos;
 
   /** Guarded by this. */
-  private final BoundedMap<ClientNetwork, Window> windows = new BoundedMap<>(MAX_ADDRESSES);
+  private final BoundedMap<ClientNetwork, Period> windows = new BoundedMap<>(MAX_ADDRESSES);
 
-  private record Window(long begin, int count) {}
+  private record Period(long begin, int count) {}
 
   AuthFailureLimiter(LongSupplier nanos) {
     this.nanos = nanos;
@@ -43,11 +43,11 @@ final class AuthFailureLimiter {
   synchronized void count(InetAddress from) {
     long now = nanos.getAsLong();
     ClientNetwork network = ClientNetwork.of(from);
-    Window window = windows.get(network);
+    Period window = windows.get(network);
     if (window == null || now - window.begin() >= WINDOW.toNanos()) {
-      windows.putNewest(network, new Window(now, 1));
+      windows.putNewest(network, new Period(now, 1));
     } else {
-      windows.put(network, new Window(window.begin(), window.count() + 1));
+      windows.put(network, new Period(window.begin(), window.count() + 1));
     }
   }
 }

@@ -40,7 +40,8 @@ final class BucketWriter {
   private final AtomicLong attempts = new AtomicLong();
 
   /** One evaluation of a batch, the receipts that it found, and the receipt of its write. */
-  private record Attempt(List<Call.Evaluation> results, List<Receipt> found, Receipt receipt) {}
+  private record Attempt(
+      List<BucketRequest.Evaluation> results, List<Receipt> found, Receipt receipt) {}
 
   BucketWriter(
       KringleMap<byte[]> records, LongSupplier timeNanos, ExpirationAfterWriteStrategy expiration) {
@@ -53,13 +54,13 @@ final class BucketWriter {
    * Gives each call its result, unless it has ended. Batches of one key must not overlap, because
    * the record has only one receipt of this writer.
    */
-  KringleFuture<Void> execute(String key, List<Call<?>> calls) {
+  KringleFuture<Void> execute(String key, List<BucketRequest<?>> calls) {
     return new Execution(key, calls).update(1);
   }
 
   private final class Execution {
     private final String key;
-    private final List<Call<?>> calls;
+    private final List<BucketRequest<?>> calls;
 
     /** The attempts whose write has an unknown outcome. */
     private final List<Attempt> inDoubt = new CopyOnWriteArrayList<>();
@@ -67,7 +68,7 @@ final class BucketWriter {
     /** The attempt that the update function has chosen in its latest run. */
     private volatile Optional<Attempt> latest = Optional.empty();
 
-    Execution(String key, List<Call<?>> calls) {
+    Execution(String key, List<BucketRequest<?>> calls) {
       this.key = key;
       this.calls = calls;
     }
@@ -115,11 +116,11 @@ final class BucketWriter {
 
     private Update<byte[]> attempt(StoredBucket bucket) {
       long now = timeNanos.getAsLong();
-      List<Call.Evaluation> results = new ArrayList<>();
+      List<BucketRequest.Evaluation> results = new ArrayList<>();
       Optional<byte[]> changed = Optional.empty();
-      for (Call<?> call : calls) {
+      for (BucketRequest<?> call : calls) {
         if (!call.hasEnded()) {
-          Call.Evaluation result = call.evaluate(changed.or(bucket::state), now);
+          BucketRequest.Evaluation result = call.evaluate(changed.or(bucket::state), now);
           changed = result.changed().isPresent() ? result.changed() : changed;
           results.add(result);
         }

@@ -117,7 +117,7 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
 
   @Override
   protected <T> CommandResult<T> execute(String key, Request<T> request) {
-    Call<T> call = new Call<>(request);
+    BucketRequest<T> call = new BucketRequest<>(request);
     try {
       return await(queues.submit(key, call));
     } finally {
@@ -127,7 +127,7 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
 
   @Override
   protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
-    Call<T> call = new Call<>(request);
+    BucketRequest<T> call = new BucketRequest<>(request);
     try {
       CompletableFuture<CommandResult<T>> result = withTimeout(queues.submit(key, call));
       var unused = result.whenComplete((value, failure) -> call.end());

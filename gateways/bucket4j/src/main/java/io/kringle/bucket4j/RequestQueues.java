@@ -30,7 +30,7 @@ final class RequestQueues {
 
   /** Guarded by the queues. */
   private static final class Batch {
-    final List<Call<?>> calls = new ArrayList<>();
+    final List<BucketRequest<?>> calls = new ArrayList<>();
     boolean hasStarted;
   }
 
@@ -43,7 +43,7 @@ final class RequestQueues {
    *
    * @throws KringleException of the kind {@code OVERLOADED}
    */
-  synchronized <T> KringleFuture<CommandResult<T>> submit(String key, Call<T> call) {
+  synchronized <T> KringleFuture<CommandResult<T>> submit(String key, BucketRequest<T> call) {
     Objects.requireNonNull(key, "the key is null");
     if (callsInFlight >= MAX_CALLS) {
       throw new KringleException(

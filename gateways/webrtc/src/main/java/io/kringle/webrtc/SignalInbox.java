@@ -10,7 +10,7 @@ final class SignalInbox {
   private static final int MAX_SENDERS = 256;
 
   /** The response to a delivery. Nodes exchange the names. */
-  enum Receipt {
+  enum DeliveryResult {
     QUEUED,
     FULL,
     /** A later signal has overtaken this one, whose sender has therefore timed out. */
@@ -28,14 +28,14 @@ final class SignalInbox {
     this.events = events;
   }
 
-  synchronized Receipt add(String sender, long sequence, WebRtcJson.Signal signal) {
+  synchronized DeliveryResult add(String sender, long sequence, WebRtcJson.Signal signal) {
     if (sequence <= sequences.getOrDefault(sender, 0L)) {
-      return Receipt.LATE;
+      return DeliveryResult.LATE;
     }
     sequences.put(sender, sequence);
 
     return events.offer(QueuedEvent.of(QueuedEvent.json("signal", signal)))
-        ? Receipt.QUEUED
-        : Receipt.FULL;
+        ? DeliveryResult.QUEUED
+        : DeliveryResult.FULL;
   }
 }

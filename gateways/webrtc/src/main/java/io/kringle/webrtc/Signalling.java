@@ -10,7 +10,7 @@ import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.spi.FrontendContext;
 import io.kringle.webrtc.SessionAddress.Delivery;
-import io.kringle.webrtc.SignalInbox.Receipt;
+import io.kringle.webrtc.SignalInbox.DeliveryResult;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.Map;
@@ -231,11 +231,11 @@ final class Signalling {
             thread)
         .thenAccept(
             receipt -> {
-              if (receipt.equals(Receipt.FULL.name())) {
+              if (receipt.equals(DeliveryResult.FULL.name())) {
                 throw new ProblemException(
                     429, "the peer " + peer + " does not read its signals; retry later");
               }
-              if (!receipt.equals(Receipt.QUEUED.name())) {
+              if (!receipt.equals(DeliveryResult.QUEUED.name())) {
                 throw new ProblemException(
                     503, "the peer " + peer + " has lost its node, and may reconnect; retry later");
               }
@@ -251,19 +251,19 @@ final class Signalling {
             thrown ->
                 ProblemException.unwrap(thrown) instanceof KringleException failure
                         && failure.kind() == KringleException.Kind.NO_SERVICE
-                    ? CompletableFuture.completedFuture(Receipt.ABSENT.name())
+                    ? CompletableFuture.completedFuture(DeliveryResult.ABSENT.name())
                     : CompletableFuture.failedFuture(thrown));
   }
 
-  private Receipt receive(byte[] request) {
+  private DeliveryResult receive(byte[] request) {
     BrowserSession session = byMailbox.get(SessionAddress.mailboxOf(request));
     Delivery delivery = session == null ? null : session.address.decrypt(request).orElse(null);
     if (session == null || delivery == null) {
-      return Receipt.ABSENT;
+      return DeliveryResult.ABSENT;
     }
     if (delivery.signal().isEmpty()) {
       supersede(session);
-      return Receipt.QUEUED;
+      return DeliveryResult.QUEUED;
     }
     return session.inbox.add(delivery.sender(), delivery.sequence(), delivery.signal().get());
   }

@@ -266,7 +266,7 @@ class KringleTest {
     join(node.store().put("kept", "yes"));
     String endpoint = node.endpoint();
 
-    Breakdown.of(node);
+    ProtocolCrash.of(node);
 
     Await.await()
         .untilAsserted(() -> assertThat(join(node.store().get("kept")).text()).contains("yes"));
@@ -287,7 +287,7 @@ class KringleTest {
     Await.await().until(() -> !join(leaver.describe()).arcs().isEmpty());
 
     CompletionStage<Void> left = leaver.leave(true, Await.LIMIT.multipliedBy(2));
-    Breakdown.of(leaver);
+    ProtocolCrash.of(leaver);
 
     assertThat(failureOf(left)).isEqualTo(KringleException.Kind.CLOSED);
     assertThat(join(leaver.leaveProgress()).state()).isEqualTo(LeaveProgress.State.STAYS);
@@ -317,7 +317,7 @@ class KringleTest {
 
     CompletionStage<Void> left = leaver.leave(true, Await.LIMIT);
     join(closing);
-    Breakdown.of(leaver);
+    ProtocolCrash.of(leaver);
     mayClose.complete(null);
 
     assertThat(left).succeedsWithin(Await.LIMIT);
@@ -327,7 +327,7 @@ class KringleTest {
   void aNodeThatBreaksTooOftenEndsWithAnError() {
     Kringle node = start(Kringle.builder().set("restarts", 0));
 
-    Breakdown.of(node);
+    ProtocolCrash.of(node);
 
     assertThat(failureOf(node.ended())).isEqualTo(KringleException.Kind.CANNOT_START);
     assertThat(failureOf(node.store().get("key"))).isEqualTo(KringleException.Kind.CLOSED);

@@ -3,7 +3,7 @@ package io.kringle.node;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
 import io.kringle.common.settings.SettingsReader;
-import io.kringle.node.clients.ClientMessage;
+import io.kringle.node.clients.ClientListMessage;
 import io.kringle.node.config.SharedSettings;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -39,7 +39,7 @@ public final class MembersFeature implements Feature {
         .addCarried(296, NodeMessage.AssignedId.class)
         .addCarried(297, NodeMessage.ClockQuery.class)
         .addCarried(298, NodeMessage.ClockReply.class);
-    ClientMessage.register(schema);
+    ClientListMessage.register(schema);
     schema.allowFromAllClients(NodeMessage.MemberQuery.class);
     schema.allowFromAllClients(NodeMessage.ClockQuery.class);
   }

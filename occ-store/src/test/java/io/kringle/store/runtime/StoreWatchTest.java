@@ -6,7 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleStore;
 import io.kringle.NearCacheOptions;
 import io.kringle.StoreChange;
-import io.kringle.node.Breakdown;
+import io.kringle.node.ProtocolCrash;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -63,7 +63,7 @@ final class StoreWatchTest {
     join(node.store().put("k", "two"));
     expect(heard, "k 2 two");
 
-    Breakdown.of(node);
+    ProtocolCrash.of(node);
 
     expect(heard, "reset", "k 2 two", "current");
     join(node.store().delete("k"));
@@ -92,7 +92,7 @@ final class StoreWatchTest {
   void aNearCacheServesBeforeAndAfterTheNodeHasRevived() {
     KringleStore cached = node.store().nearCache(NearCacheOptions.DEFAULT);
     assertServes(cached, "one");
-    Breakdown.of(node);
+    ProtocolCrash.of(node);
     Await.await()
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(join(cached.get("k")).text()).contains("one!"));

@@ -34,11 +34,11 @@ abstract class LiveConsumer {
 
   private final LiveTopics topics;
   private final String name;
-  private volatile @Nullable Connection current;
+  private volatile @Nullable Registration current;
   private volatile boolean closed;
 
   /** The subscription or the membership on one stack. */
-  interface Connection {
+  interface Registration {
     void close(Runnable done);
   }
 
@@ -52,7 +52,7 @@ abstract class LiveConsumer {
   }
 
   /** Subscribes or joins, in a step of the node. */
-  abstract void connect(ProtocolStack stack, Consumer<Result<Connection>> done);
+  abstract void connect(ProtocolStack stack, Consumer<Result<Registration>> done);
 
   /** Returns whether the node must close this consumer before it stops. */
   abstract boolean commitsOnClose();
@@ -62,10 +62,10 @@ abstract class LiveConsumer {
   }
 
   private KringleFuture<Void> connect() {
-    return calls.<Connection>ask("subscribe", this::connect).onLoop().thenAccept(this::connected);
+    return calls.<Registration>ask("subscribe", this::connect).onLoop().thenAccept(this::connected);
   }
 
-  private void connected(Connection connection) {
+  private void connected(Registration connection) {
     current = connection;
     if (closed) {
       var unused = disconnect();
@@ -108,7 +108,7 @@ abstract class LiveConsumer {
   final KringleFuture<Void> disconnect() {
     closed = true;
     topics.consumers().remove(this);
-    Connection ending = current;
+    Registration ending = current;
     current = null;
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))

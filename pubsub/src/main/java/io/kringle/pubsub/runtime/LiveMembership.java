@@ -34,13 +34,13 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
   }
 
   @Override
-  void connect(ProtocolStack stack, Consumer<Result<Connection>> done) {
+  void connect(ProtocolStack stack, Consumer<Result<Registration>> done) {
     TopicIndex index = TopicsLayer.admin(stack).index();
-    Consumer<Result<Connection>> confirmed =
+    Consumer<Result<Registration>> confirmed =
         index.addConsumer(IndexMessage.Kind.GROUP, topic, group, done);
     Async<TopicOperations.Membership> join =
         joined -> TopicsLayer.topics(stack).join(topic, group, new Inbox(stack), options, joined);
-    join.<Connection>map(membership -> membership::leave).start(confirmed);
+    join.<Registration>map(membership -> membership::leave).start(confirmed);
   }
 
   @Override

@@ -48,11 +48,11 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   }
 
   @Override
-  void connect(ProtocolStack stack, Consumer<Result<Connection>> done) {
+  void connect(ProtocolStack stack, Consumer<Result<Registration>> done) {
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
     TopicIndex index = TopicsLayer.admin(stack).index();
-    Consumer<Result<Connection>> confirmed =
+    Consumer<Result<Registration>> confirmed =
         options
             .durable()
             .map(name -> index.addConsumer(IndexMessage.Kind.DURABLE, topic, name, done))
@@ -66,7 +66,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   }
 
   /** Records the start offset. The subscriber is still notified of messages missed before it. */
-  private Connection recordStartOffset(TopicOperations.Subscription subscription) {
+  private Registration recordStartOffset(TopicOperations.Subscription subscription) {
     tracker.begin(subscription.settled() + 1);
     first = first == 0 ? subscription.next() : first;
     return subscription::cancel;

@@ -7,7 +7,7 @@ import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.arcs.transfer.Repair;
 import io.kringle.replication.arcs.transfer.SnapshotReceiver;
 import io.kringle.replication.arcs.transfer.SnapshotSender;
-import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.context.Prefetch;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
@@ -59,7 +59,7 @@ public final class RaftGroup implements RoleTransitions {
   public final MessageDispatcher inbox = new MessageDispatcher();
   public final AbsenceNotices absenceNotices;
   private final ReplicationContext node;
-  private final Transfers transfers;
+  private final SnapshotTransfers transfers;
   private final Subjects subjects;
   final LogApplier applier;
   private final Repair repair;
@@ -72,7 +72,11 @@ public final class RaftGroup implements RoleTransitions {
   private record Term(Leadership leadership, ArcLeader leader) {}
 
   public RaftGroup(
-      ReplicationContext node, Transfers transfers, Subjects subjects, long arc, ArcMeta meta) {
+      ReplicationContext node,
+      SnapshotTransfers transfers,
+      Subjects subjects,
+      long arc,
+      ArcMeta meta) {
     this.subjects = subjects;
     this.node = node;
     this.transfers = transfers;
@@ -228,7 +232,7 @@ public final class RaftGroup implements RoleTransitions {
     leader().ifPresent(ArcLeader::reclaimSpace);
   }
 
-  private final class StorageEvents implements Replica.Owner {
+  private final class StorageEvents implements Replica.StorageListener {
     @Override
     public void saved() {
       follower.saved();

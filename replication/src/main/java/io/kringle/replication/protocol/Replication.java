@@ -34,7 +34,7 @@ import io.kringle.replication.arcs.StaleReplicaCheck;
 import io.kringle.replication.arcs.StorageRecovery;
 import io.kringle.replication.arcs.UnderReplication;
 import io.kringle.replication.arcs.leader.ArcLeader;
-import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.backup.SetAsideReplica;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
@@ -79,7 +79,7 @@ public final class Replication {
 
   final ReplicationContext node;
 
-  private final Transfers transfers;
+  private final SnapshotTransfers transfers;
   private final NewerVoterSets laterVoters;
   private final DiskCheck diskCheck;
   private final PeerDiskCheck peerDisks;
@@ -111,7 +111,7 @@ public final class Replication {
     this.node =
         new ReplicationContext(
             world, codec, ring, routing, config, storage, new ReplicaRegistry(this));
-    this.transfers = new Transfers(world, config.transfer());
+    this.transfers = new SnapshotTransfers(world, config.transfer());
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
     this.laterVoters = new NewerVoterSets(node);

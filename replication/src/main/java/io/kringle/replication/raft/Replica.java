@@ -44,7 +44,7 @@ public final class Replica implements Journal.Writer {
   final LeaseGrant lease;
   public final AppliedState state;
   final EntryLoader loader;
-  private final Owner owner;
+  private final StorageListener owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
   private long term;
   private Optional<Peer> vote;
@@ -59,7 +59,7 @@ public final class Replica implements Journal.Writer {
   private boolean broken;
 
   /** Receives the storage events of a replica. */
-  public interface Owner {
+  public interface StorageListener {
     void saved();
 
     /** Called when the records of further entries are in memory, so that they can be committed. */
@@ -79,7 +79,7 @@ public final class Replica implements Journal.Writer {
       ReplicationContext node,
       long arc,
       ArcMeta meta,
-      Owner owner,
+      StorageListener owner,
       List<Function<AppliedState, StateMachine>> machines) {
     this.node = node;
     this.arc = arc;

@@ -21,25 +21,25 @@ final class CommandSessions {
   private final World world;
 
   /** Least recently used first. Invariant: no queue is empty. */
-  private final Map<Lane, Deque<Long>> idle = new LinkedHashMap<>();
+  private final Map<Scope, Deque<Long>> idle = new LinkedHashMap<>();
 
   private int idleCount;
   private long sequence;
 
-  private record Lane(Id collection, Class<?> type) {}
+  private record Scope(Id collection, Class<?> type) {}
 
   CommandSessions(World world) {
     this.world = world;
   }
 
   CommandId acquire(Id collection, LeaderRequest<?> command) {
-    Lane lane = new Lane(collection, command.getClass());
+    Scope lane = new Scope(collection, command.getClass());
     return new CommandId(
         idle.containsKey(lane) ? take(lane) : world.random().nextLong(), ++sequence);
   }
 
   void release(Id collection, LeaderRequest<?> command, CommandId id) {
-    Lane lane = new Lane(collection, command.getClass());
+    Scope lane = new Scope(collection, command.getClass());
     Deque<Long> sessions = Optional.ofNullable(idle.remove(lane)).orElseGet(ArrayDeque::new);
     sessions.push(id.session());
     idle.put(lane, sessions);
@@ -48,7 +48,7 @@ final class CommandSessions {
     }
   }
 
-  private long take(Lane lane) {
+  private long take(Scope lane) {
     Deque<Long> sessions = Objects.requireNonNull(idle.get(lane));
     if (sessions.size() == 1) {
       idle.remove(lane);

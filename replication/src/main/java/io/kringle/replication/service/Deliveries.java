@@ -36,7 +36,7 @@ final class Deliveries {
   private final Set<Delivery<?>> pending = new LinkedHashSet<>();
 
   /** Invariant: a collection has a lane if and only if one of its requests is pending. */
-  private final Map<Id, Lane> lanes = new HashMap<>();
+  private final Map<Id, Target> lanes = new HashMap<>();
 
   private final List<Runnable> idleListeners = new ArrayList<>();
 
@@ -53,7 +53,7 @@ final class Deliveries {
   private record Delivery<R>(
       Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {}
 
-  private static final class Lane {
+  private static final class Target {
     final Deque<Delivery<?>> waiting = new ArrayDeque<>();
     int inFlight;
   }
@@ -75,12 +75,12 @@ final class Deliveries {
       return;
     }
     pending.add(delivery);
-    Lane lane = lanes.computeIfAbsent(collection, none -> new Lane());
+    Target lane = lanes.computeIfAbsent(collection, none -> new Target());
     lane.waiting.add(delivery);
     advance(collection, lane);
   }
 
-  private void advance(Id collection, Lane lane) {
+  private void advance(Id collection, Target lane) {
     while (lane.inFlight < WINDOW && !lane.waiting.isEmpty()) {
       lane.inFlight++;
       send(lane, lane.waiting.remove());
@@ -90,11 +90,11 @@ final class Deliveries {
     }
   }
 
-  private <R> void send(Lane lane, Delivery<R> delivery) {
+  private <R> void send(Target lane, Delivery<R> delivery) {
     delivery.sender().send(ATTEMPT_TIMEOUT, result -> onResult(lane, delivery, result));
   }
 
-  private <R> void onResult(Lane lane, Delivery<R> delivery, Result<R> result) {
+  private <R> void onResult(Target lane, Delivery<R> delivery, Result<R> result) {
     if (result instanceof Result.Failed<R> failed && Rejections.mayPass(failed.failure())) {
       world.after(
           RETRY_DELAY,

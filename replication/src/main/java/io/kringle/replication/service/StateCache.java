@@ -207,7 +207,7 @@ final class StateCache<S extends ServiceState> {
   }
 
   /** Presents a state to the budget. All of an idle state is a cache. */
-  private final class Loaded implements LeaderMemory.Holder {
+  private final class Loaded implements LeaderMemory.MemoryUser {
     final S state;
     final ServiceContext context;
     final Id id;

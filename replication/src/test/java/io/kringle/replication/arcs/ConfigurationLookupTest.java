@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.MemberMessage;
@@ -171,7 +171,7 @@ class ConfigurationLookupTest {
   private RaftGroup late() {
     return new RaftGroup(
         node,
-        new Transfers(fixture.world, node.config.transfer()),
+        new SnapshotTransfers(fixture.world, node.config.transfer()),
         new Subjects(),
         ARC,
         fixture.replica.meta());

@@ -4,7 +4,7 @@ import static io.kringle.replication.raft.ReplicaFixture.ARC;
 import static io.kringle.replication.raft.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
@@ -30,7 +30,7 @@ final class DiskCheckTest {
   private final RaftGroup group =
       new RaftGroup(
           here.node,
-          new Transfers(here.world, here.node.config.transfer()),
+          new SnapshotTransfers(here.world, here.node.config.transfer()),
           new Subjects(),
           ARC,
           here.replica.meta());

@@ -15,7 +15,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.arcs.Subjects;
-import io.kringle.replication.arcs.transfer.Transfers;
+import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -473,7 +473,11 @@ final class SenderVerificationTest {
     ReplicationContext node = group.replica.node;
     RaftGroup read =
         new RaftGroup(
-            node, new Transfers(node.world, node.config.transfer()), new Subjects(), 7, poisoned);
+            node,
+            new SnapshotTransfers(node.world, node.config.transfer()),
+            new Subjects(),
+            7,
+            poisoned);
     read.election.campaignNow();
 
     assertThat(read.replica.term()).isEqualTo(LAST_OF_LINEAGE);

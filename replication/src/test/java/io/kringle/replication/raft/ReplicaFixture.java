@@ -31,7 +31,10 @@ import java.util.Optional;
  * in a real group; the other parts are absent.
  */
 public final class ReplicaFixture
-    implements RoleTransitions, Replica.Owner, LogApplier.Listener, ReplicationContext.Replicas {
+    implements RoleTransitions,
+        Replica.StorageListener,
+        LogApplier.Listener,
+        ReplicationContext.Replicas {
   public static final long ARC = 7;
 
   public final ManualWorld world = new ManualWorld();

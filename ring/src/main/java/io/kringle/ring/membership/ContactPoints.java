@@ -2,7 +2,7 @@ package io.kringle.ring.membership;
 
 import io.kringle.common.Failure;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Resolver;
+import io.kringle.ring.HostResolver;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +24,7 @@ final class ContactPoints {
   }
 
   void addAlias(Endpoint address) {
-    if (aliases.size() < Resolver.MAX_ADDRESSES) {
+    if (aliases.size() < HostResolver.MAX_ADDRESSES) {
       aliases.add(address);
     }
   }

@@ -12,11 +12,11 @@ import java.util.Optional;
  * long. So every node is watched by exactly one other.
  */
 final class FailureDetector {
-  private final RingContext node;
+  private final MembershipContext node;
   private final Duration tick;
   private Optional<Timer> watch = Optional.empty();
 
-  FailureDetector(RingContext node) {
+  FailureDetector(MembershipContext node) {
     this.node = node;
     this.tick = node.config.heartbeat().dividedBy(2);
     node.leafSet.listen(

@@ -35,7 +35,7 @@ final class FoundingQuorum {
   /** Covers several lookups by each node, and the time that a new address needs to be published. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(10);
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final int expected;
   private final Id newRingId;
   private final FoundingVotes votes;
@@ -51,7 +51,7 @@ final class FoundingQuorum {
   private boolean hasWaited;
   private Optional<Endpoint> member = Optional.empty();
 
-  FoundingQuorum(RingContext node, FoundingVotes votes, int expected, Id newRingId) {
+  FoundingQuorum(MembershipContext node, FoundingVotes votes, int expected, Id newRingId) {
     this.node = node;
     this.votes = votes;
     this.expected = expected;

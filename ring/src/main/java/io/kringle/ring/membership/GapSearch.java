@@ -41,13 +41,13 @@ final class GapSearch {
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_INTERVAL = Duration.ofSeconds(60);
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final JoinHandler joinHandler;
   private Optional<Timer> timer = Optional.empty();
   private Duration interval = MIN_INTERVAL;
   private boolean running;
 
-  GapSearch(RingContext node, JoinHandler joinHandler) {
+  GapSearch(MembershipContext node, JoinHandler joinHandler) {
     this.node = node;
     this.joinHandler = joinHandler;
     node.leafSet.listen(

@@ -22,12 +22,12 @@ final class Gossip {
   /** The maximum size of a leaf set, plus the sender. */
   private static final int MAX_PEERS = 65;
 
-  private final RingContext node;
+  private final MembershipContext node;
 
   /** Set while a change waits to be sent. */
   private Optional<Timer> gathering = Optional.empty();
 
-  Gossip(RingContext node) {
+  Gossip(MembershipContext node) {
     this.node = node;
   }
 

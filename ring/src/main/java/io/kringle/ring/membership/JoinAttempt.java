@@ -27,7 +27,7 @@ final class JoinAttempt {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   final JoinSearch search;
-  private final RingContext node;
+  private final MembershipContext node;
   private final RingMembership membership;
   private final long since;
   private final List<Timer> timers = new ArrayList<>();
@@ -49,7 +49,7 @@ final class JoinAttempt {
   private Optional<Runnable> serveAlone = Optional.empty();
 
   JoinAttempt(
-      RingContext node,
+      MembershipContext node,
       RingMembership membership,
       JoinSearch.Strategy strategy,
       Supplier<List<Endpoint>> contactPoints,

@@ -21,11 +21,11 @@ final class JoinHandler {
   /** Further hops are not recorded; prefix routing needs far fewer. */
   private static final int MAX_PATH = Id.DIGITS;
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
   private NextHopFinder nextHopFinder;
 
-  JoinHandler(RingContext node) {
+  JoinHandler(MembershipContext node) {
     this.node = node;
     this.nextHopFinder = (target, usable) -> node.leaves().closerLeaf(target, usable);
   }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Keeps this node's list of ring neighbours up to date when other nodes join, leave or die. */
 final class LeafUpdater {
-  private final RingContext node;
+  private final MembershipContext node;
   private final RingMaintenance maintenance;
   private final Gossip gossip;
   private final JoinHandler joinHandler;
@@ -17,7 +17,7 @@ final class LeafUpdater {
   private final PeerZones zones = new PeerZones();
 
   LeafUpdater(
-      RingContext node,
+      MembershipContext node,
       RingMaintenance maintenance,
       JoinHandler joinHandler,
       RingMembership membership,

@@ -42,7 +42,7 @@ final class PartitionSearch {
 
   private static final Duration LOSS_WINDOW = Duration.ofSeconds(30);
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final RingMessage.JoinRequest request;
   private final Set<Endpoint> asked = new LinkedHashSet<>();
   private Duration interval;
@@ -58,7 +58,7 @@ final class PartitionSearch {
   private Timer timer = Timer.NONE;
   private boolean running;
 
-  PartitionSearch(RingContext node) {
+  PartitionSearch(MembershipContext node) {
     this.node = node;
     this.request = RingMessage.JoinRequest.of(node.self, Optional.empty());
     this.interval = node.config.partitionHealing();

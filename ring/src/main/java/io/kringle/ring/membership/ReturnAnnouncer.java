@@ -25,7 +25,7 @@ final class ReturnAnnouncer {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final long LOSS_WINDOW = Duration.ofSeconds(30).toNanos();
 
-  private final RingContext node;
+  private final MembershipContext node;
 
   /** Latest last. */
   private final Deque<Loss> recentLosses = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class ReturnAnnouncer {
 
   private record Loss(Peer peer, long at) {}
 
-  ReturnAnnouncer(RingContext node) {
+  ReturnAnnouncer(MembershipContext node) {
     this.node = node;
   }
 

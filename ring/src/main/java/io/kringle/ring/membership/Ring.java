@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * has lost all its neighbours stays active, and keeps searching for them.
  */
 public final class Ring implements Membership {
-  private final RingContext node;
+  private final MembershipContext node;
   private final JoinHandler joinHandler;
   private final RingMaintenance maintenance;
   private final RingMembership membership;
@@ -47,7 +47,7 @@ public final class Ring implements Membership {
       RememberedPeers remembered,
       int maxLeavesPerSubnet) {
     LeafSet alone = LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet);
-    node = new RingContext(world, config, alone, remembered, this::probe, this::unanswered);
+    node = new MembershipContext(world, config, alone, remembered, this::probe, this::unanswered);
     joinHandler = new JoinHandler(node);
     maintenance = new RingMaintenance(node, joinHandler);
     reporter = new LeafReporter(world);

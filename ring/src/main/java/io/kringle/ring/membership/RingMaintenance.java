@@ -15,11 +15,11 @@ final class RingMaintenance {
   final ReturnAnnouncer returnAnnouncer;
   final SeedWatch seedWatch;
   final Gossip gossip;
-  private final RingContext node;
+  private final MembershipContext node;
   private final FailureDetector detector;
   private final List<Timer> timers = new ArrayList<>();
 
-  RingMaintenance(RingContext node, JoinHandler joinHandler) {
+  RingMaintenance(MembershipContext node, JoinHandler joinHandler) {
     this.node = node;
     gossip = new Gossip(node);
     detector = new FailureDetector(node);

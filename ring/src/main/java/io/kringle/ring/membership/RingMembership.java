@@ -61,7 +61,7 @@ final class RingMembership {
     LEFT
   }
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final RingMaintenance maintenance;
   private final JoinHandler joinHandler;
   private final LeafReporter reporter;
@@ -82,7 +82,7 @@ final class RingMembership {
   private boolean mayBeAlone;
 
   RingMembership(
-      RingContext node,
+      MembershipContext node,
       RingMaintenance maintenance,
       JoinHandler joinHandler,
       LeafReporter reporter) {

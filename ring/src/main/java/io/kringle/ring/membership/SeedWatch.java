@@ -24,7 +24,7 @@ final class SeedWatch implements RingListener {
 
   private static final int MAX_PROBERS = 8;
 
-  private final RingContext node;
+  private final MembershipContext node;
 
   /** The seeds that are probed, with the time of their departure. */
   private final Map<Endpoint, Long> missing = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class SeedWatch implements RingListener {
   private List<Endpoint> seeds = List.of();
   private Timer timer = Timer.NONE;
 
-  SeedWatch(RingContext node) {
+  SeedWatch(MembershipContext node) {
     this.node = node;
   }
 

@@ -28,7 +28,7 @@ final class WaitingNodes {
 
   private static final int MAX = RingMessage.MAX_PEERS;
 
-  private final RingContext node;
+  private final MembershipContext node;
   private final Seeds seeds;
 
   /** By advertised address. */
@@ -43,7 +43,7 @@ final class WaitingNodes {
     }
   }
 
-  WaitingNodes(RingContext node) {
+  WaitingNodes(MembershipContext node) {
     this.node = node;
     seeds = node.contacts.seeds;
   }

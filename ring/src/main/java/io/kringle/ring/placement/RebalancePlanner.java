@@ -84,13 +84,16 @@ public record RebalancePlanner(int replicas, int perSide) {
     Map<String, List<Node>> byZone = new TreeMap<>();
     members.forEach(
         node -> byZone.computeIfAbsent(node.zone(), any -> new ArrayList<>()).add(node));
-    record Turn(double at, String zone) {}
-    List<Turn> turns = new ArrayList<>();
+    record ZoneOccurrence(double at, String zone) {}
+    List<ZoneOccurrence> turns = new ArrayList<>();
     byZone.forEach(
         (zone, nodes) ->
             IntStream.range(0, nodes.size())
-                .forEach(i -> turns.add(new Turn((i + 0.5) / nodes.size(), zone))));
-    return turns.stream().sorted(Comparator.comparingDouble(Turn::at)).map(Turn::zone).toList();
+                .forEach(i -> turns.add(new ZoneOccurrence((i + 0.5) / nodes.size(), zone))));
+    return turns.stream()
+        .sorted(Comparator.comparingDouble(ZoneOccurrence::at))
+        .map(ZoneOccurrence::zone)
+        .toList();
   }
 
   /** Returns the largest shares of some members. */

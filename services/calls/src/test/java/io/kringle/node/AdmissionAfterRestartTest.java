@@ -39,7 +39,7 @@ class AdmissionAfterRestartTest {
           node.services().service("ping").call("a", new byte[1], CallOptions.timeout(Await.LIMIT)));
       Supervisor supervisor = ((LiveNode) node).supervisor;
       Mailbox ended = supervisor.mailbox();
-      Breakdown.of(node);
+      ProtocolCrash.of(node);
       Await.await().until(() -> supervisor.mailbox() != ended);
       Await.join(
           node.services().service("ping").call("a", new byte[1], CallOptions.timeout(Await.LIMIT)));

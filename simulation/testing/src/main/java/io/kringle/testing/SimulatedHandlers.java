@@ -54,7 +54,7 @@ final class SimulatedHandlers implements Handlers {
 
   /** Returns the executor of clock tasks, which continue while the node stops. */
   Executor clockTasks() {
-    return through(new Lane(1, () -> true), "a task scheduled on KringleClock");
+    return through(new HandlerQueue(1, () -> true), "a task scheduled on KringleClock");
   }
 
   /** Returns the threads of callbacks, for which a stopping node does not wait. */
@@ -79,12 +79,12 @@ final class SimulatedHandlers implements Handlers {
 
   @Override
   public Executor inOrder(String handler) {
-    return through(new Lane(1, () -> !stopping), handler);
+    return through(new HandlerQueue(1, () -> !stopping), handler);
   }
 
   @Override
   public Executor concurrent(String handler, int limit) {
-    return through(new Lane(limit, () -> !interrupted), handler);
+    return through(new HandlerQueue(limit, () -> !interrupted), handler);
   }
 
   /** Returns the limit of JDK 17, so that a run is the same on every JDK. */
@@ -93,7 +93,7 @@ final class SimulatedHandlers implements Handlers {
     return config.handlers().threads();
   }
 
-  private Executor through(Lane lane, String handler) {
+  private Executor through(HandlerQueue lane, String handler) {
     return call -> lane.add(done -> start(handler, call, done));
   }
 
@@ -182,13 +182,13 @@ final class SimulatedHandlers implements Handlers {
   }
 
   /** A queue of calls, of which at most {@code width} run at a time. */
-  private static final class Lane {
+  private static final class HandlerQueue {
     private final int width;
     private final BooleanSupplier isOpen;
     private final Queue<Job> waiting = new ArrayDeque<>();
     private int running;
 
-    Lane(int width, BooleanSupplier isOpen) {
+    HandlerQueue(int width, BooleanSupplier isOpen) {
       this.width = width;
       this.isOpen = isOpen;
     }

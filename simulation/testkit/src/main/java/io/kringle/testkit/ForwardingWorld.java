@@ -3,10 +3,10 @@ package io.kringle.testkit;
 import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
+import io.kringle.ring.HostResolver;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Resolver;
 import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -75,7 +75,7 @@ public class ForwardingWorld implements World {
   }
 
   @Override
-  public Resolver resolver() {
+  public HostResolver resolver() {
     return world.resolver();
   }
 

@@ -3,8 +3,8 @@ package io.kringle.testkit;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.HostResolver;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Resolver;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -60,8 +60,8 @@ public final class SimulatedDns {
         });
   }
 
-  Resolver resolver(Peer asker, World world) {
-    return new Resolver() {
+  HostResolver resolver(Peer asker, World world) {
+    return new HostResolver() {
       @Override
       public boolean isName(Endpoint endpoint) {
         return names.containsKey(endpoint);

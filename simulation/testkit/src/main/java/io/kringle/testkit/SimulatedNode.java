@@ -3,12 +3,12 @@ package io.kringle.testkit;
 import io.kringle.common.Timer;
 import io.kringle.common.access.Grant;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.HostResolver;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Resolver;
 import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -298,7 +298,7 @@ public final class SimulatedNode {
     }
 
     @Override
-    public Resolver resolver() {
+    public HostResolver resolver() {
       return simulation.dns().resolver(peer, this);
     }
 

@@ -16,7 +16,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * The changes of one Spring transaction to one cache. Holds the text of each key and a copy of each
  * value, because the caller may go on to change them. Confined to the transaction's thread, apart
- * from {@link Call}.
+ * from {@link OpenCall}.
  */
 final class PendingChanges implements TransactionSynchronization {
   /** Beyond this, the changes are forgotten and the cache is cleared, which is always safe. */
@@ -30,7 +30,7 @@ final class PendingChanges implements TransactionSynchronization {
   /** The keys whose shared entries may hold uncommitted data. */
   private final Set<String> loaded = new HashSet<>();
 
-  /** The changes from other threads, at most one for each {@link Call}. Guarded by this. */
+  /** The changes from other threads, at most one for each {@link OpenCall}. Guarded by this. */
   private final List<Runnable> handedOver = new ArrayList<>();
 
   /** Guarded by this. */
@@ -66,8 +66,8 @@ final class PendingChanges implements TransactionSynchronization {
     return pending;
   }
 
-  synchronized Call newCall() {
-    return new Call(rollbacks);
+  synchronized OpenCall newCall() {
+    return new OpenCall(rollbacks);
   }
 
   private synchronized void takeOver() {
@@ -175,10 +175,10 @@ final class PendingChanges implements TransactionSynchronization {
   }
 
   /** A call that began in this transaction, and may end elsewhere or later. Thread-safe. */
-  final class Call {
+  final class OpenCall {
     private final int rollbacksAtStart;
 
-    private Call(int rollbacksAtStart) {
+    private OpenCall(int rollbacksAtStart) {
       this.rollbacksAtStart = rollbacksAtStart;
     }
 

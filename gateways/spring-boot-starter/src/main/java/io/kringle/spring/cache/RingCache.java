@@ -96,7 +96,8 @@ final class RingCache implements Cache {
   public <T> @Nullable T get(Object key, Callable<T> loader) {
     String text = CacheKeys.of(key);
     CallerThread caller = new CallerThread();
-    Load load = new Load(cache, text, failures, caller, () -> call(key, loader, caller));
+    SynchronizedLoad load =
+        new SynchronizedLoad(cache, text, failures, caller, () -> call(key, loader, caller));
     IllegalStateException recursion = load.recursion();
     if (recursion != null) {
       throw new ValueRetrievalException(key, loader, recursion);
@@ -119,7 +120,7 @@ final class RingCache implements Cache {
     }
   }
 
-  private CompletableFuture<Cached> start(Load load, String key) {
+  private CompletableFuture<Cached> start(SynchronizedLoad load, String key) {
     try {
       probe(key);
     } catch (KringleException failure) {
@@ -155,7 +156,8 @@ final class RingCache implements Cache {
     }
   }
 
-  private CompletableFuture<Cached> counted(Load load, CompletableFuture<Cached> result) {
+  private CompletableFuture<Cached> counted(
+      SynchronizedLoad load, CompletableFuture<Cached> result) {
     return result.whenComplete((value, thrown) -> (load.isHit() ? hits : misses).increment());
   }
 
@@ -168,7 +170,7 @@ final class RingCache implements Cache {
   @Override
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
     String text = CacheKeys.of(key);
-    Load load = new Load(cache, text, failures, Runnable::run, loader);
+    SynchronizedLoad load = new SynchronizedLoad(cache, text, failures, Runnable::run, loader);
     IllegalStateException recursion = load.recursion();
     if (recursion != null) {
       return CompletableFuture.failedFuture(recursion);

@@ -21,7 +21,7 @@ final class TransactionAwareCache implements Cache {
   private final Failures failures;
 
   /** Used up by the first change, because an application may keep this object for other work. */
-  private final AtomicReference<PendingChanges.@Nullable Call> call = new AtomicReference<>();
+  private final AtomicReference<PendingChanges.@Nullable OpenCall> call = new AtomicReference<>();
 
   TransactionAwareCache(RingCache shared, CacheValues values, Failures failures) {
     this.shared = shared;
@@ -44,14 +44,14 @@ final class TransactionAwareCache implements Cache {
   }
 
   /** Returns the call of this view, unless it ends in the transaction in which it began. */
-  private PendingChanges.@Nullable Call takeCall(@Nullable PendingChanges current) {
-    PendingChanges.Call taken = call.getAndSet(null);
+  private PendingChanges.@Nullable OpenCall takeCall(@Nullable PendingChanges current) {
+    PendingChanges.OpenCall taken = call.getAndSet(null);
     return taken == null || (taken.beganIn(current) && !taken.isRolledBack()) ? null : taken;
   }
 
   /** Repeats an eviction when the transaction of this view's call ends. */
   private void repeatInCall(@Nullable PendingChanges current, Consumer<PendingChanges> eviction) {
-    PendingChanges.Call origin = takeCall(current);
+    PendingChanges.OpenCall origin = takeCall(current);
     if (origin != null) {
       origin.handOver(eviction);
     }
@@ -126,7 +126,7 @@ final class TransactionAwareCache implements Cache {
   @Override
   public void put(Object key, @Nullable Object value) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
-    PendingChanges.Call origin = takeCall(pending);
+    PendingChanges.OpenCall origin = takeCall(pending);
     if (origin != null
         && (handOver(origin, key, pending == null ? copyOf(new Cached(value)) : null)
             || origin.isRolledBack())) {
@@ -139,7 +139,8 @@ final class TransactionAwareCache implements Cache {
     }
   }
 
-  private static boolean handOver(PendingChanges.Call origin, Object key, @Nullable Cached copy) {
+  private static boolean handOver(
+      PendingChanges.OpenCall origin, Object key, @Nullable Cached copy) {
     String text = CacheKeys.of(key);
     return origin.handOver(
         changes -> changes.add(text, Optional.ofNullable(origin.isRolledBack() ? null : copy)));

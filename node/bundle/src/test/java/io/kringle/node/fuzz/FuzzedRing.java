@@ -198,7 +198,7 @@ final class FuzzedRing {
     learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
     learn(new BlobMessage.AwaitCopies(put, false), catalog);
     learn(new BlobMessage.Publish(put), catalog);
-    BlobMessage.Intent stay = BlobMessage.Intent.STAY;
+    BlobMessage.NodePlan stay = BlobMessage.NodePlan.STAY;
     BlobMessage.Stamp stamp = new BlobMessage.Stamp(1, 1, 0);
     learn(new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
     learn(new BlobMessage.Heartbeat(self, 1, stay, false), catalog);

@@ -68,7 +68,7 @@ class PermissionMatrixTest {
    */
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
-      Hop Suspected Call PunchOffer PunchAnswer Adopt Refresh AskClient
+      Hop Suspected Connect PunchOffer PunchAnswer Adopt Refresh AskClient
       ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat Cancel
       """;
 

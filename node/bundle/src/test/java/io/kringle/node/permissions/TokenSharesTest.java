@@ -259,7 +259,7 @@ final class TokenSharesTest {
         });
   }
 
-  private record Ballast(long requiredBytes) implements LeaderMemory.Holder {
+  private record Ballast(long requiredBytes) implements LeaderMemory.MemoryUser {
     @Override
     public long cachedBytes() {
       return 0;

@@ -6,8 +6,8 @@ import io.kringle.RingClient;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
-import io.kringle.node.clients.ClientMessage.ClientPage;
-import io.kringle.node.clients.ClientMessage.ListClients;
+import io.kringle.node.clients.ClientListMessage.ClientPage;
+import io.kringle.node.clients.ClientListMessage.ListClients;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -76,8 +76,8 @@ final class ClientCensus {
     if (reply instanceof Result.Ok<Message> ok && ok.value() instanceof ClientPage page) {
       isPartial |= page.isPartial();
       page.clients().forEach(this::add);
-      if (page.clients().size() == ClientMessage.MAX_ITEMS) {
-        Id last = page.clients().get(ClientMessage.MAX_ITEMS - 1).id();
+      if (page.clients().size() == ClientListMessage.MAX_ITEMS) {
+        Id last = page.clients().get(ClientListMessage.MAX_ITEMS - 1).id();
         waiting.add(new Query(member, Optional.of(last)));
       }
     } else {

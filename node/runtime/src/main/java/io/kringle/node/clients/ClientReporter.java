@@ -1,7 +1,7 @@
 package io.kringle.node.clients;
 
 import io.kringle.common.Timer;
-import io.kringle.node.clients.ClientMessage.ClientReport;
+import io.kringle.node.clients.ClientListMessage.ClientReport;
 import io.kringle.node.spi.OperationTally;
 import io.kringle.node.spi.OperationTimers;
 import io.kringle.replication.service.ClientProfile;
@@ -93,7 +93,7 @@ final class ClientReporter {
   }
 
   private List<OperationTally.Count> take(boolean hasOperations) {
-    return hasOperations ? operations.takeUnreported(ClientMessage.MAX_ITEMS) : List.of();
+    return hasOperations ? operations.takeUnreported(ClientListMessage.MAX_ITEMS) : List.of();
   }
 
   /** Tells the member to forget this client. If that is lost, the member's entry expires. */

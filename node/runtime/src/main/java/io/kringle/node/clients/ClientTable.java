@@ -1,7 +1,7 @@
 package io.kringle.node.clients;
 
 import io.kringle.common.Scheduler;
-import io.kringle.node.clients.ClientMessage.ClientPage;
+import io.kringle.node.clients.ClientListMessage.ClientPage;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class ClientTable {
     sweep();
     return new ClientPage(
         after.map(id -> entries.tailMap(id, false)).orElse(entries).values().stream()
-            .limit(ClientMessage.MAX_ITEMS)
+            .limit(ClientListMessage.MAX_ITEMS)
             .map(Entry::client)
             .toList(),
         isFull());

@@ -23,7 +23,7 @@ sealed interface ActorCommand {
   record Inbound(Supplier<List<Step>> events) implements ActorCommand {}
 
   /** Runs calls from outside the protocols, such as a batch of calls of the Java API. */
-  record Call(Step step) implements ActorCommand {}
+  record ApiCalls(Step step) implements ActorCommand {}
 
   /** Runs the runtime's own work, such as the callback of a disk sync or of a name lookup. */
   record Task(Runnable action) implements ActorCommand {}

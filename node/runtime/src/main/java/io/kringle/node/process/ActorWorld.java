@@ -5,10 +5,10 @@ import io.kringle.common.HeapShares;
 import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
+import io.kringle.ring.HostResolver;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Resolver;
 import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
@@ -107,7 +107,7 @@ final class ActorWorld implements World {
   }
 
   @Override
-  public Resolver resolver() {
+  public HostResolver resolver() {
     return new SystemResolver(answer -> self.tell(new ActorCommand.Task(answer)));
   }
 

@@ -89,9 +89,9 @@ final class EventLoopWatchdog {
   private long lastHeldNanos;
 
   /** The longest hold of the last minute, and the longest that is a warning. */
-  private @Nullable Hold worst;
+  private @Nullable SlowStep worst;
 
-  private @Nullable Hold warned;
+  private @Nullable SlowStep warned;
 
   /** The loop's busy time, and its CPU time and time in steps, as of the last {@link #measure}. */
   private long busyNanos;
@@ -102,7 +102,7 @@ final class EventLoopWatchdog {
   /**
    * A step that took too long. Its start time identifies it; {@code nanos} is its duration so far.
    */
-  private record Hold(long began, String what, long nanos) {}
+  private record SlowStep(long began, String what, long nanos) {}
 
   /** A handler that runs on the event loop. */
   private record Handling(String name) {
@@ -240,14 +240,14 @@ final class EventLoopWatchdog {
       heldNanos += time - lastHeldNanos;
       lastHeldNanos = time;
     }
-    Hold hold = new Hold(began, what, time);
+    SlowStep hold = new SlowStep(began, what, time);
     worst = longer(worst, hold);
     if (began - warmAt >= 0 || time >= WARM_UP_LIMIT.toNanos()) {
       warned = longer(warned, hold);
     }
   }
 
-  private Hold longer(@Nullable Hold known, Hold current) {
+  private SlowStep longer(@Nullable SlowStep known, SlowStep current) {
     return known == null
             || known.began() == current.began()
             || isOver(known)
@@ -256,7 +256,7 @@ final class EventLoopWatchdog {
         : known;
   }
 
-  private boolean isOver(Hold hold) {
+  private boolean isOver(SlowStep hold) {
     return lastTick - hold.began() - hold.nanos() > REMEMBERED_NANOS;
   }
 
@@ -310,7 +310,7 @@ final class EventLoopWatchdog {
    * any thread, also while the loop is held.
    */
   synchronized Optional<String> warning() {
-    Hold known = warned;
+    SlowStep known = warned;
     return known == null || isOver(known)
         ? Optional.empty()
         : Optional.of(
@@ -341,7 +341,7 @@ final class EventLoopWatchdog {
    * the last minute.
    */
   synchronized void measure(MetricsSnapshot metrics) {
-    Hold known = worst;
+    SlowStep known = worst;
     metrics
         .counter("loop.busy.seconds", busyTime())
         .counter("loop.held", holds)

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Runs the handlers of a node. Each registration has a {@link Lane}, which limits its concurrency,
- * and {@link WorkerPool} provides a thread for every call that a lane admits.
+ * Runs the handlers of a node. Each registration has a {@link HandlerQueue}, which limits its
+ * concurrency, and {@link WorkerPool} provides a thread for every call that a lane admits.
  */
 final class HandlerPool implements Handlers {
   private static final Logger LOG = Logs.get(HandlerPool.class);
@@ -41,7 +41,7 @@ final class HandlerPool implements Handlers {
    * @param alarm schedules checks of waiting calls
    * @param onLoop the handlers on the event loop, whose failure log the pool shares
    */
-  HandlerPool(int defaultConcurrency, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
+  HandlerPool(int defaultConcurrency, Executor threads, WorkerPool.Delayer alarm, Handlers onLoop) {
     this.defaultConcurrency = defaultConcurrency;
     this.workers = new WorkerPool(threads, alarm, System::nanoTime, this::allLeft);
     this.onLoop = onLoop;
@@ -54,12 +54,12 @@ final class HandlerPool implements Handlers {
 
   @Override
   public Executor inOrder(String handler) {
-    return new Lane(handler, 1, true);
+    return new HandlerQueue(handler, 1, true);
   }
 
   @Override
   public Executor concurrent(String handler, int limit) {
-    return new Lane(handler, limit, false);
+    return new HandlerQueue(handler, limit, false);
   }
 
   @Override
@@ -158,14 +158,14 @@ final class HandlerPool implements Handlers {
    * <p>Invariant: of the calls that are not done, at most {@code width} are in the queue or on a
    * thread, and all of them if they are fewer.
    */
-  private final class Lane implements Executor {
+  private final class HandlerQueue implements Executor {
     private final String handler;
     private final int width;
     private final boolean endsAtStop;
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    Lane(String handler, int width, boolean endsAtStop) {
+    HandlerQueue(String handler, int width, boolean endsAtStop) {
       this.endsAtStop = endsAtStop;
       this.handler = handler;
       this.width = width;

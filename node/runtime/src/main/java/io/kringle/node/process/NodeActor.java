@@ -70,8 +70,8 @@ record NodeActor(
       return onInbound(inbound);
     } else if (command instanceof ActorCommand.Timeout timeout) {
       return onTimeout(timeout);
-    } else if (command instanceof ActorCommand.Call call) {
-      return onCall(call);
+    } else if (command instanceof ActorCommand.ApiCalls call) {
+      return onApiCalls(call);
     } else if (command instanceof ActorCommand.Task task) {
       return onTask(task);
     } else if (command == ActorCommand.Stop.INSTANCE) {
@@ -93,7 +93,7 @@ record NodeActor(
     return next();
   }
 
-  private Behavior<ActorCommand> onCall(ActorCommand.Call call) {
+  private Behavior<ActorCommand> onApiCalls(ActorCommand.ApiCalls call) {
     watch.at(call.step());
     call.step().run(stack);
     return next();

@@ -271,7 +271,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   private void call(Step step) {
-    node.join().tell(new ActorCommand.Call(step));
+    node.join().tell(new ActorCommand.ApiCalls(step));
   }
 
   private void savePeers() {

@@ -93,7 +93,7 @@ final class ProcessPlatform implements Platform {
     }
   }
 
-  private final class LoopAlarm implements WorkerPool.Alarm {
+  private final class LoopAlarm implements WorkerPool.Delayer {
     @Override
     public void set(Duration delay, Runnable task) {
       if (!runtime.loop().isShuttingDown()) {

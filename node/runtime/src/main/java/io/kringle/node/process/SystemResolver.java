@@ -2,7 +2,7 @@ package io.kringle.node.process;
 
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Resolver;
+import io.kringle.ring.HostResolver;
 import io.kringle.transport.dns.NameLookups;
 import java.net.InetAddress;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Gives the protocols of a real node the system's name service; {@code steps} runs answers. */
-record SystemResolver(Executor steps) implements Resolver {
+record SystemResolver(Executor steps) implements HostResolver {
 
   @Override
   public boolean isName(Endpoint endpoint) {

@@ -37,7 +37,7 @@ final class WorkerPool {
   private static final Duration START_RETRY = Duration.ofMillis(100);
 
   private final Executor threads;
-  private final Alarm alarm;
+  private final Delayer alarm;
   private final LongSupplier nanos;
   private final Runnable whenAllLeft;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -62,7 +62,7 @@ final class WorkerPool {
   private volatile long refused;
 
   /** Schedules a delayed task. */
-  interface Alarm {
+  interface Delayer {
     void set(Duration delay, Runnable task);
 
     /** Runs a task after the current turn if called on the event loop, and otherwise now. */
@@ -77,7 +77,7 @@ final class WorkerPool {
    * @param threads provides a thread for each worker
    * @param whenAllLeft runs when no worker is left and no task waits
    */
-  WorkerPool(Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
+  WorkerPool(Executor threads, Delayer alarm, LongSupplier nanos, Runnable whenAllLeft) {
     this.threads = threads;
     this.alarm = alarm;
     this.nanos = nanos;

@@ -7,7 +7,7 @@ import io.kringle.RingClient;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
-import io.kringle.node.clients.ClientMessage.ListClients;
+import io.kringle.node.clients.ClientListMessage.ListClients;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;

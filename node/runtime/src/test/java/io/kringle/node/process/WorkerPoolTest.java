@@ -62,8 +62,8 @@ final class WorkerPoolTest {
   @Test
   void tasksOfOneEventLoopTurnShareOneDeferredWorker() {
     Deque<Runnable> afterTurn = new ArrayDeque<>();
-    WorkerPool.Alarm loop =
-        new WorkerPool.Alarm() {
+    WorkerPool.Delayer loop =
+        new WorkerPool.Delayer() {
           @Override
           public void set(Duration delay, Runnable task) {}
 

@@ -54,7 +54,7 @@ public final class CallQueue extends FutureFactory {
   private final AtomicReference<@Nullable Mailbox> expected = new AtomicReference<>();
 
   /** Calls in progress in the node. Event loop only; each call knows its index. */
-  private final List<Call<?>> entered = new ArrayList<>();
+  private final List<QueuedCall<?>> entered = new ArrayList<>();
 
   /** Calls made by the application's setup, held until the node has joined its ring. */
   private final Queue<Pending> deferred = new ConcurrentLinkedQueue<>();
@@ -187,7 +187,7 @@ public final class CallQueue extends FutureFactory {
   public void failHeld(String reason) {
     for (Queue<Pending> held : List.of(deferred, arriving)) {
       for (Pending each : List.copyOf(held)) {
-        if (each instanceof Call<?> call && !call.isKept && held.remove(call)) {
+        if (each instanceof QueuedCall<?> call && !call.isKept && held.remove(call)) {
           call.fail(KringleException.Kind.UNAVAILABLE, reason);
         }
       }
@@ -251,7 +251,7 @@ public final class CallQueue extends FutureFactory {
       int max,
       Function<Failure, KringleException> exception,
       Demand demand) {
-    Call<T> call = new Call<>(request, exception, demand);
+    QueuedCall<T> call = new QueuedCall<>(request, exception, demand);
     call.isKept = max == Integer.MAX_VALUE;
     // Slow callbacks must not take the room of leases, probes and clean-ups.
     int undelivered = max == limit ? completions.waiting() : 0;
@@ -391,7 +391,7 @@ public final class CallQueue extends FutureFactory {
 
   private void failEntered(String message) {
     while (!entered.isEmpty()) {
-      Call<?> call = entered.get(entered.size() - 1);
+      QueuedCall<?> call = entered.get(entered.size() - 1);
       call.leave();
       call.fail(KringleException.Kind.OUTCOME_UNKNOWN, message);
     }
@@ -418,7 +418,7 @@ public final class CallQueue extends FutureFactory {
     }
   }
 
-  private final class Call<T> implements Pending {
+  private final class QueuedCall<T> implements Pending {
     private static final int OVER = -1;
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
@@ -431,7 +431,7 @@ public final class CallQueue extends FutureFactory {
     /** Whether nobody would repeat this call if it failed. */
     private boolean isKept;
 
-    Call(
+    QueuedCall(
         BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
         Function<Failure, KringleException> exception,
         Demand demand) {
@@ -460,7 +460,7 @@ public final class CallQueue extends FutureFactory {
 
     /** Removes this call from {@code entered} by moving the last call to its index. */
     void leave() {
-      Call<?> last = entered.remove(entered.size() - 1);
+      QueuedCall<?> last = entered.remove(entered.size() - 1);
       if (last != this) {
         entered.set(index, last);
         last.index = index;

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the index, if present, has the cells of the tree.
  */
 final class TreeTable implements MemoryTable {
-  private final NavigableMap<Bytes, Cell> inOrder = new TreeMap<>(Keys.ORDER);
-  private @Nullable Map<Bytes, Cell> index;
+  private final NavigableMap<Bytes, MutableRow> inOrder = new TreeMap<>(Keys.ORDER);
+  private @Nullable Map<Bytes, MutableRow> index;
   private long heapBytes;
 
-  private static final class Cell implements Row {
+  private static final class MutableRow implements Row {
     private final Bytes key;
     private Bytes value;
 
-    Cell(Bytes key, Bytes value) {
+    MutableRow(Bytes key, Bytes value) {
       this.key = key;
       this.value = value;
     }
@@ -50,31 +50,31 @@ final class TreeTable implements MemoryTable {
     TreeTable copy = new TreeTable();
     // Copying between maps with the same comparator compares no keys.
     copy.inOrder.putAll(inOrder);
-    copy.inOrder.replaceAll((key, cell) -> new Cell(key, cell.value));
+    copy.inOrder.replaceAll((key, cell) -> new MutableRow(key, cell.value));
     copy.heapBytes = heapBytes;
     return copy;
   }
 
   @Override
   public Optional<Bytes> get(Bytes key) {
-    Map<Bytes, Cell> cells = index;
+    Map<Bytes, MutableRow> cells = index;
     if (cells == null) {
       cells = new HashMap<>(inOrder);
       index = cells;
     }
-    return Optional.ofNullable(cells.get(key)).map(Cell::value);
+    return Optional.ofNullable(cells.get(key)).map(MutableRow::value);
   }
 
   @Override
   public void put(Bytes key, Bytes value) {
-    Cell known = index == null ? null : index.get(key);
+    MutableRow known = index == null ? null : index.get(key);
     heapBytes += HeapUsage.ofRow(key, value);
     if (known != null) {
       release(known);
       known.value = value;
       return;
     }
-    Cell cell = new Cell(key, value);
+    MutableRow cell = new MutableRow(key, value);
     release(inOrder.put(key, cell));
     if (index != null) {
       index.put(key, cell);
@@ -90,9 +90,9 @@ final class TreeTable implements MemoryTable {
 
   @Override
   public void remove(Span span) {
-    Iterator<Cell> cells = inOrder.subMap(span.from(), span.to()).values().iterator();
+    Iterator<MutableRow> cells = inOrder.subMap(span.from(), span.to()).values().iterator();
     while (cells.hasNext()) {
-      Cell cell = cells.next();
+      MutableRow cell = cells.next();
       if (index != null) {
         index.remove(cell.key);
       }
@@ -101,7 +101,7 @@ final class TreeTable implements MemoryTable {
     }
   }
 
-  private void release(@Nullable Cell cell) {
+  private void release(@Nullable MutableRow cell) {
     if (cell != null) {
       heapBytes -= HeapUsage.ofRow(cell.key, cell.value);
     }
@@ -117,7 +117,7 @@ final class TreeTable implements MemoryTable {
     if (span.isEmpty()) {
       return;
     }
-    for (Cell cell : inOrder.subMap(span.from(), span.to()).values()) {
+    for (MutableRow cell : inOrder.subMap(span.from(), span.to()).values()) {
       if (!visitor.test(cell)) {
         return;
       }

@@ -43,10 +43,10 @@ final class LogScan {
   }
 
   /** The result of a scan: whether the last log ends mid-record, and where a log is corrupt. */
-  record Finding(boolean isTorn, Optional<String> damage) {}
+  record ScanResult(boolean isTorn, Optional<String> damage) {}
 
   /** Scans all write-ahead logs of a directory. */
-  static Finding scanDirectory(Path directory) throws IOException {
+  static ScanResult scanDirectory(Path directory) throws IOException {
     List<Path> logs = logs(directory);
     boolean isTorn = false;
     for (Path each : logs) {
@@ -56,10 +56,10 @@ final class LogScan {
       isTorn = bad < scan.log.limit();
       if (isTorn && (!isLast || scan.hasRecordAfter(bad))) {
         String position = "%s is corrupt at byte %d".formatted(each.getFileName(), bad);
-        return new Finding(false, Optional.of(position));
+        return new ScanResult(false, Optional.of(position));
       }
     }
-    return new Finding(isTorn, Optional.empty());
+    return new ScanResult(isTorn, Optional.empty());
   }
 
   /**

@@ -83,14 +83,14 @@ public sealed interface NatMessage extends Links.DirectMessage {
   record DialledBack(long request, boolean reached) implements Response {}
 
   /** Asks a relay for a circuit to the target, or else to have the target dial the sender. */
-  record Call(long request, Id target, boolean circuit, List<Endpoint> addresses)
+  record Connect(long request, Id target, boolean circuit, List<Endpoint> addresses)
       implements Request {
-    public Call {
+    public Connect {
       addresses = Ranges.atMost("addresses", MAX_ADDRESSES, addresses);
     }
   }
 
-  /** Responds to {@link Call}, with the caller's ticket if it asked for a circuit. */
+  /** Responds to {@link Connect}, with the caller's ticket if it asked for a circuit. */
   record Accepted(long request, Optional<Id> ticket) implements Response {}
 
   /** Passes a call from a relay to its target, which joins the circuit or dials the caller. */

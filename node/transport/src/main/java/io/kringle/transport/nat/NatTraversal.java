@@ -10,7 +10,7 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import io.kringle.transport.nat.NatMessage.Incoming;
 import io.kringle.transport.nat.NatMessage.PunchAnswer;
 import io.kringle.transport.nat.NatMessage.PunchOffer;
@@ -233,7 +233,7 @@ public final class NatTraversal implements NodeLookup {
         it -> new Ticket(relay.endpoint(), it.ticket().orElse(Id.ZERO));
     context.ask(
         relay,
-        number -> new Call(number, peer, true, List.of()),
+        number -> new Connect(number, peer, true, List.of()),
         Accepted.class,
         accepted -> done.accept(accepted.map(ticket)));
   }

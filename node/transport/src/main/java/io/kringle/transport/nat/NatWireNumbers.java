@@ -3,7 +3,7 @@ package io.kringle.transport.nat;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import io.kringle.transport.nat.NatMessage.DialBack;
 import io.kringle.transport.nat.NatMessage.DialledBack;
 import io.kringle.transport.nat.NatMessage.Find;
@@ -33,7 +33,7 @@ public final class NatWireNumbers {
         .add(866, Observed.class)
         .add(867, DialBack.class)
         .add(868, DialledBack.class)
-        .add(869, Call.class)
+        .add(869, Connect.class)
         .add(870, Accepted.class)
         .add(871, Incoming.class)
         .add(872, PunchOffer.class)
@@ -42,7 +42,7 @@ public final class NatWireNumbers {
         .allowFromAllClients(Find.class, Observe.class, DialBack.class, PunchSync.class)
         // A client's addresses cannot be verified. Candidates limits what they can cause.
         .allowFromClients(Reserve.class, message -> Requirement.NONE)
-        .allowFromClients(Call.class, message -> Requirement.NONE)
+        .allowFromClients(Connect.class, message -> Requirement.NONE)
         .allowFromClients(PunchOffer.class, message -> Requirement.NONE)
         .allowFromClients(PunchAnswer.class, message -> Requirement.NONE);
   }

@@ -8,7 +8,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -148,7 +148,10 @@ final class PathSearch {
       headStart = REVERSAL_HEAD_START;
       // If this fails, so does the call for a circuit, which reports the reason.
       context.ask(
-          relay, n -> new Call(n, peer.id(), false, address.dialable()), Accepted.class, r -> {});
+          relay,
+          n -> new Connect(n, peer.id(), false, address.dialable()),
+          Accepted.class,
+          r -> {});
     }
     then(headStart, () -> openCircuit(relay));
   }
@@ -165,7 +168,7 @@ final class PathSearch {
         };
     context.ask(
         relay,
-        number -> new Call(number, peer.id(), true, List.of()),
+        number -> new Connect(number, peer.id(), true, List.of()),
         Accepted.class,
         result -> {
           if (result instanceof Result.Failed<Accepted> error) {

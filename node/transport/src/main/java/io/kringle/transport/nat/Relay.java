@@ -8,7 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import io.kringle.transport.nat.NatMessage.DialBack;
 import io.kringle.transport.nat.NatMessage.DialledBack;
 import io.kringle.transport.nat.NatMessage.Find;
@@ -68,7 +68,7 @@ final class Relay {
       Id target = find.target();
       List<Endpoint> addresses = reservation(target).map(Reservation::addresses).orElse(List.of());
       context.world.send(from, new Found(find.request(), find(target), addresses, closest(target)));
-    } else if (request instanceof Call call) {
+    } else if (request instanceof Connect call) {
       call(from, call);
     } else if (request instanceof DialBack dialBack) {
       dialBack(from, dialBack);
@@ -130,7 +130,7 @@ final class Relay {
     return reservations.values().stream().filter(each -> each.joining && isValid(each)).count();
   }
 
-  private void call(Peer from, Call call) {
+  private void call(Peer from, Connect call) {
     Optional<Peer> target = reservation(call.target()).map(Reservation::node);
     if (target.isEmpty() || !context.hasSockets()) {
       refuse(from, call, "node " + call.target() + " has no reservation");
@@ -147,7 +147,7 @@ final class Relay {
     }
   }
 
-  private void open(Peer from, Call call, Peer target) {
+  private void open(Peer from, Connect call, Peer target) {
     List<Id> tickets = circuits.open(from.id(), target.id());
     context.world.send(target, new Incoming(from, Optional.of(tickets.get(0)), List.of()));
     context.world.send(from, new Accepted(call.request(), Optional.of(tickets.get(1))));

@@ -7,8 +7,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Links;
 import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
-import io.kringle.transport.tcp.tunnel.Route;
 import io.kringle.transport.tcp.tunnel.TunnelClient;
+import io.kringle.transport.tcp.tunnel.TunnelRoute;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +118,7 @@ final class OpenLinks implements Links {
   public Optional<Id> entryMember(Id member) {
     return links
         .current(member)
-        .map(open -> TunnelClient.routeOf(open.channel()).map(Route::entry).orElse(member));
+        .map(open -> TunnelClient.routeOf(open.channel()).map(TunnelRoute::entry).orElse(member));
   }
 
   @Override

@@ -13,7 +13,7 @@ import io.kringle.transport.tcp.path.CircuitSplicer;
 import io.kringle.transport.tcp.path.Preamble;
 import io.kringle.transport.tcp.path.Preamble.Kind;
 import io.kringle.transport.tcp.path.PreambleExchange;
-import io.kringle.transport.tcp.tunnel.Route;
+import io.kringle.transport.tcp.tunnel.TunnelRoute;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -92,7 +92,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
       links.retire(connection);
     } else if (connection.isDialled()
         && connection.peer().endpoint().isDialable()
-        && Tunnels.routeOf(connection).map(Route::isDirect).orElse(true)
+        && Tunnels.routeOf(connection).map(TunnelRoute::isDirect).orElse(true)
         && sockets.missedListeningPort(connection.channel())) {
       redialFromListeningPort(connection);
     }

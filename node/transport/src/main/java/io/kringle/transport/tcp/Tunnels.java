@@ -9,8 +9,8 @@ import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.nat.NodeLookup;
 import io.kringle.transport.tcp.path.Splicer;
 import io.kringle.transport.tcp.tunnel.Dialer;
-import io.kringle.transport.tcp.tunnel.Route;
 import io.kringle.transport.tcp.tunnel.TunnelClient;
+import io.kringle.transport.tcp.tunnel.TunnelRoute;
 import io.kringle.transport.tcp.tunnel.TunnelServer;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -131,7 +131,7 @@ final class Tunnels {
       return;
     }
     ringSeen = connection.hello().ring().or(() -> ringSeen);
-    Optional<Route> route = routeOf(connection);
+    Optional<TunnelRoute> route = routeOf(connection);
     if (route.isEmpty()) {
       connection.dialledEndpoint().filter(Endpoint::isDialable).ifPresent(client.get()::reached);
     } else if (!route.get().isDirect()) {
@@ -158,7 +158,7 @@ final class Tunnels {
   }
 
   /** Returns the route by which a client has dialled the peer of an open connection. */
-  static Optional<Route> routeOf(Connection connection) {
+  static Optional<TunnelRoute> routeOf(Connection connection) {
     return TunnelClient.routeOf(connection.channel())
         .filter(route -> route.member().id().equals(connection.peer().id()));
   }
@@ -166,7 +166,7 @@ final class Tunnels {
   /** Whether a connection passes through a member's tunnel, seen from either end. */
   static boolean isTunnelled(Connection connection) {
     return TunnelServer.isForwarded(connection.channel())
-        || TunnelClient.routeOf(connection.channel()).filter(Route::isTunnelled).isPresent();
+        || TunnelClient.routeOf(connection.channel()).filter(TunnelRoute::isTunnelled).isPresent();
   }
 
   Optional<Endpoint> entryFor(Id member) {

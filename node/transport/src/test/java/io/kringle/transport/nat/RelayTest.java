@@ -9,7 +9,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import io.kringle.transport.nat.NatMessage.DialBack;
 import io.kringle.transport.nat.NatMessage.Find;
 import io.kringle.transport.nat.NatMessage.Found;
@@ -47,7 +47,7 @@ class RelayTest {
   }
 
   private Response call(Peer from, Peer to) {
-    return ask(from, new Call(1, to.id(), true, List.of()));
+    return ask(from, new Connect(1, to.id(), true, List.of()));
   }
 
   private Circuit establish(Peer from) {

@@ -23,10 +23,10 @@ import java.util.Optional;
  * after {@code index} follows.
  *
  * <p>The receiver answers the offer and each chunk with its position. So a transfer resumes after a
- * leader change or a restart of either side (ADR 9). {@link Transfers} schedules each chunk and
- * each retransmission.
+ * leader change or a restart of either side (ADR 9). {@link SnapshotTransfers} schedules each chunk
+ * and each retransmission.
  */
-public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender {
+public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers.Sender {
   private static final long REPLY_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
   private enum Stage {
@@ -38,7 +38,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private final Replica replica;
   private final ReplicationContext node;
   private final LogApplier applier;
-  private final Transfers transfers;
+  private final SnapshotTransfers transfers;
   private final MemberProgress progress;
   private final Prefetch prefetch;
   private Stage stage = Stage.WAITING;
@@ -67,7 +67,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private long bytes;
 
   public SnapshotSender(
-      Replica replica, LogApplier applier, Transfers transfers, MemberProgress progress) {
+      Replica replica, LogApplier applier, SnapshotTransfers transfers, MemberProgress progress) {
     this.replica = replica;
     this.node = replica.node;
     this.applier = applier;

@@ -228,7 +228,7 @@ public sealed interface BlobMessage extends Message {
    */
   record Report(
       Peer node,
-      Intent intent,
+      NodePlan intent,
       Stamp stamp,
       boolean isFull,
       List<Copy> copies,
@@ -256,7 +256,7 @@ public sealed interface BlobMessage extends Message {
    * @param isWaiting whether the node waits for the shards: to stop, or else, having started
    *     without copies, to become ready
    */
-  record Heartbeat(Peer node, long session, Intent intent, boolean isWaiting)
+  record Heartbeat(Peer node, long session, NodePlan intent, boolean isWaiting)
       implements BlobMessage, LeaderRequest<HeartbeatAck> {}
 
   /**
@@ -279,7 +279,7 @@ public sealed interface BlobMessage extends Message {
   }
 
   /** What a node is about to do. */
-  enum Intent {
+  enum NodePlan {
     STAY,
     /** The node stops and keeps its place, but may never return. */
     STOP,

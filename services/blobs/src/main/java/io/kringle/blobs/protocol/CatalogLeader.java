@@ -325,7 +325,7 @@ final class CatalogLeader implements ServiceState {
   }
 
   private Found found(Entry entry, boolean wantsManifest) {
-    Placement placement = supervisor.placement(entry.id());
+    CopyPlacement placement = supervisor.placement(entry.id());
     return new Found(
         entry,
         placement.believedCopies(entry),

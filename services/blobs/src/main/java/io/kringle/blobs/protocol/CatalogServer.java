@@ -5,11 +5,11 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.HeartbeatAck;
-import io.kringle.blobs.messages.BlobMessage.Intent;
 import io.kringle.blobs.messages.BlobMessage.Listing;
 import io.kringle.blobs.messages.BlobMessage.Lookup;
 import io.kringle.blobs.messages.BlobMessage.MoveName;
 import io.kringle.blobs.messages.BlobMessage.NameBlob;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.BlobMessage.Pending;
 import io.kringle.blobs.messages.BlobMessage.ReadName;
 import io.kringle.blobs.messages.BlobMessage.RefreshName;
@@ -298,7 +298,7 @@ final class CatalogServer {
     BitSet waiting = new BitSet();
     BitSet lacking = new BitSet();
     boolean isWaiting = heartbeat.isWaiting() && !heartbeat.node().isClient();
-    if (isWaiting && heartbeat.intent() == Intent.STAY) {
+    if (isWaiting && heartbeat.intent() == NodePlan.STAY) {
       nodes.newcomerWaits();
     }
 

@@ -32,7 +32,7 @@ final class Census {
     withOnlyOne.add(id);
   }
 
-  void add(Entry entry, Placement placement) {
+  void add(Entry entry, CopyPlacement placement) {
     int confirmed = placement.confirmedCopies(entry);
     if (confirmed == 0 && placement.isUnavailable(entry)) {
       withoutCopy.add(entry.id());

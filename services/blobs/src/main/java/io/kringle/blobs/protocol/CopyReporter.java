@@ -5,7 +5,7 @@ import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.Instructions;
-import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Alarm;
@@ -75,7 +75,7 @@ final class CopyReporter implements Heartbeats.Listener {
   private final BitSet unreconciled = new BitSet();
 
   private Timer timer = Timer.NONE;
-  private Intent intent = Intent.STAY;
+  private NodePlan intent = NodePlan.STAY;
 
   /** Whether the nearby shards may remember another intent than the current one. */
   private boolean owesIntent;
@@ -108,7 +108,7 @@ final class CopyReporter implements Heartbeats.Listener {
     return node.ring().self();
   }
 
-  Intent intent() {
+  NodePlan intent() {
     return intent;
   }
 
@@ -137,7 +137,7 @@ final class CopyReporter implements Heartbeats.Listener {
   }
 
   void send(int shard, Report report, Consumer<Result<Instructions>> done) {
-    if (intent != Intent.STAY) {
+    if (intent != NodePlan.STAY) {
       // A departing node needs fresh responses from all its shards at one time.
       catalog.report(shard, report).start(done);
       return;
@@ -200,7 +200,7 @@ final class CopyReporter implements Heartbeats.Listener {
       boolean isUrgent =
           isMember
               && isActive()
-              && (!hasReconciled || repairs.isWaiting() || intent != Intent.STAY);
+              && (!hasReconciled || repairs.isWaiting() || intent != NodePlan.STAY);
       timer = world.after(isUrgent ? SHORT_INTERVAL : BlobsConfig.REPORT_INTERVAL, this::tick);
       // A heartbeat must not renew the report on a disk that cannot be checked.
       reportChanges(() -> heartbeats.send(dueShards()));
@@ -216,7 +216,7 @@ final class CopyReporter implements Heartbeats.Listener {
     due.or(repairs.shards());
     if (owesIntent) {
       due.or(nearbyShards());
-      owesIntent = intent != Intent.STAY;
+      owesIntent = intent != NodePlan.STAY;
     }
     Map.Entry<Integer, Long> oldest = null;
     for (Map.Entry<Integer, Long> each : renewedAt.entrySet()) {
@@ -272,7 +272,7 @@ final class CopyReporter implements Heartbeats.Listener {
 
   @Override
   public void answered(Heartbeat waiting, int shard, boolean lacksCopies) {
-    if (waiting.intent() == Intent.STAY) {
+    if (waiting.intent() == NodePlan.STAY) {
       repairs.answered(shard, lacksCopies);
     } else if (shards.containsKey(shard)) {
       shard(shard).stopAnswered(lacksCopies);
@@ -323,16 +323,16 @@ final class CopyReporter implements Heartbeats.Listener {
 
   void setLeaving(boolean isLeaving) {
     // A stop has no time to hand everything over, and is never taken back.
-    if (intent != Intent.STOP && (isLeaving || intent == Intent.LEAVE)) {
-      announce(isLeaving ? Intent.LEAVE : Intent.STAY);
+    if (intent != NodePlan.STOP && (isLeaving || intent == NodePlan.LEAVE)) {
+      announce(isLeaving ? NodePlan.LEAVE : NodePlan.STAY);
     }
   }
 
   void prepareStop() {
-    announce(Intent.STOP);
+    announce(NodePlan.STOP);
   }
 
-  private void announce(Intent changed) {
+  private void announce(NodePlan changed) {
     intent = changed;
     owesIntent = true;
     progressAt = world.now();
@@ -347,7 +347,7 @@ final class CopyReporter implements Heartbeats.Listener {
 
   /** Returns whether a stopping node must wait for copies that other nodes are about to make. */
   boolean awaitsCopies() {
-    return intent == Intent.STOP
+    return intent == NodePlan.STOP
         && hasNeighbours()
         && (hasListed ? any(ShardReporter::awaitsCopies) : isProgressing());
   }

@@ -40,7 +40,7 @@ final class CopySupervisor {
   private final NodeStates nodes;
   private final NodeReports reports;
   private final IntConsumer promptSelf;
-  private final Map<BlobId, Placement> placements = new HashMap<>();
+  private final Map<BlobId, CopyPlacement> placements = new HashMap<>();
 
   /** The responses of distant owners; empty while the request is in flight. */
   private final Map<BlobId, Optional<PlacementCandidates>> candidates = new HashMap<>();
@@ -124,7 +124,7 @@ final class CopySupervisor {
   boolean lacksCopies(BlobMessage.Heartbeat waiting) {
     noteAbsentHolders();
     Stream<Entry> unsettled = table.unsettled().stream().flatMap(id -> table.get(id).stream());
-    if (waiting.intent() != BlobMessage.Intent.STAY) {
+    if (waiting.intent() != BlobMessage.NodePlan.STAY) {
       return unsettled.anyMatch(
           entry -> !entry.isPublished() || !placement(entry.id()).hasMajority(entry));
     }
@@ -145,9 +145,9 @@ final class CopySupervisor {
     singles.stream().filter(id -> !table.unsettled().contains(id)).forEach(census::addSingle);
   }
 
-  Placement placement(BlobId id) {
+  CopyPlacement placement(BlobId id) {
     return placements.computeIfAbsent(
-        id, any -> new Placement(context.host().world(), config, nodes));
+        id, any -> new CopyPlacement(context.host().world(), config, nodes));
   }
 
   /** Adds and removes holders of a blob, as its placement decides. */
@@ -156,7 +156,7 @@ final class CopySupervisor {
     if (entry == null) {
       return;
     }
-    Placement placement = placement(id);
+    CopyPlacement placement = placement(id);
     placement.prune(entry);
     if (placement.isSettled(entry)) {
       table.unsettled().remove(id);

@@ -28,10 +28,10 @@ final class EntryNames {
   private final ServiceContext context;
   private final CatalogTable table;
   private final CatalogClient catalog;
-  private final Set<Turn> running = new HashSet<>();
+  private final Set<BusyBlob> running = new HashSet<>();
 
   /** The key under which requests wait for the running operation of a blob. */
-  private record Turn(BlobId id) {}
+  private record BusyBlob(BlobId id) {}
 
   EntryNames(ServiceContext context, CatalogTable table, CatalogClient catalog) {
     this.context = context;
@@ -40,7 +40,7 @@ final class EntryNames {
   }
 
   boolean isBusy(BlobId id) {
-    return running.contains(new Turn(id));
+    return running.contains(new BusyBlob(id));
   }
 
   /** Passes the move of a name on to the name's shard, if the target can take the name. */
@@ -48,7 +48,7 @@ final class EntryNames {
     BlobId id = request.id();
     String name = request.name();
     if (isBusy(id)) {
-      open.hold(new Turn(id), () -> name(request, open));
+      open.hold(new BusyBlob(id), () -> name(request, open));
       return;
     }
     Optional<Entry> entry = table.get(id).filter(Entry::isPublished);
@@ -57,7 +57,7 @@ final class EntryNames {
       open.complete(full.map(Result::<NameState>failed).orElse(CatalogLeader.notFound(id.hex())));
       return;
     }
-    running.add(new Turn(id));
+    running.add(new BusyBlob(id));
     // The publication must be committed before another shard builds on it.
     String token = context.tokens().caller();
     context.items().whenCommitted(() -> forward(request, token, open));
@@ -80,15 +80,15 @@ final class EntryNames {
         && failed.failure().kind() != Failure.Kind.OUTCOME_UNKNOWN) {
       open.complete(Result.failed(failed.failure()));
     }
-    endTurn(id);
+    release(id);
   }
 
   void refresh(RefreshName request, OpenRequest<Outcome> open) {
     BlobId id = request.id();
     if (isBusy(id)) {
-      open.hold(new Turn(id), () -> refresh(request, open));
+      open.hold(new BusyBlob(id), () -> refresh(request, open));
     } else {
-      running.add(new Turn(id));
+      running.add(new BusyBlob(id));
       read(id, request.name(), FairShare.ANONYMOUS, open::complete);
     }
   }
@@ -103,7 +103,7 @@ final class EntryNames {
                       done.accept(
                           result.then(
                               state -> list(id, name, token, state.id().equals(Optional.of(id)))));
-                      endTurn(id);
+                      release(id);
                     }));
   }
 
@@ -129,8 +129,8 @@ final class EntryNames {
         .orElse(Result.ok(new Outcome(true)));
   }
 
-  private void endTurn(BlobId id) {
-    running.remove(new Turn(id));
-    context.wake(new Turn(id));
+  private void release(BlobId id) {
+    running.remove(new BusyBlob(id));
+    context.wake(new BusyBlob(id));
   }
 }

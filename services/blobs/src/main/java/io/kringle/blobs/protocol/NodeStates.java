@@ -3,7 +3,7 @@ package io.kringle.blobs.protocol;
 import io.kringle.KringleMembers;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.common.BoundedMap;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Id;
@@ -34,15 +34,15 @@ final class NodeStates {
   /** When a newcomer last said that it waits for the repairs. */
   private OptionalLong newcomerAt = OptionalLong.empty();
 
-  private record Announcement(long incarnation, Intent intent, long at) {}
+  private record Announcement(long incarnation, NodePlan intent, long at) {}
 
   NodeStates(LayerContext node) {
     this.node = node;
   }
 
-  void reported(Peer sender, Intent intent) {
+  void reported(Peer sender, NodePlan intent) {
     unreachableAt.remove(sender.id());
-    if (intent == Intent.STAY) {
+    if (intent == NodePlan.STAY) {
       intents.remove(sender.id());
     } else {
       Announcement now = new Announcement(sender.incarnation(), intent, node.world().now());
@@ -85,16 +85,16 @@ final class NodeStates {
   }
 
   /** An intent expires with its report, so it cannot outlast the return of the node. */
-  Intent intent(Peer peer) {
+  NodePlan intent(Peer peer) {
     return intents
         .find(peer.id())
         .filter(last -> last.incarnation() == peer.incarnation() && isCurrent(last.at()))
         .map(Announcement::intent)
-        .orElse(Intent.STAY);
+        .orElse(NodePlan.STAY);
   }
 
   boolean stays(Peer peer) {
-    return intent(peer) == Intent.STAY;
+    return intent(peer) == NodePlan.STAY;
   }
 
   /** Returns whether the connection to a node has failed since a time, and no report followed. */
@@ -145,7 +145,7 @@ final class NodeStates {
     return (int)
         Stream.of(live(), voters, absent)
             .flatMap(peers -> peers)
-            .filter(peer -> intent(peer) != Intent.LEAVE && !isSuperseded(peer))
+            .filter(peer -> intent(peer) != NodePlan.LEAVE && !isSuperseded(peer))
             .map(Peer::id)
             .distinct()
             .count();

@@ -6,7 +6,7 @@ import io.kringle.blobs.messages.BlobMessage.Assignment;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
 import io.kringle.blobs.messages.BlobMessage.Instructions;
-import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.BlobMessage.Reliance;
 import io.kringle.blobs.messages.BlobMessage.Report;
@@ -68,7 +68,7 @@ final class ReportHandler {
           false, reports.token(), List.of(), List.of(), new Reliance(0, 0, true));
     }
     table.noteFreed(sender.id(), sum.copies.keySet());
-    if (report.isFull() || report.intent() != Intent.STAY) {
+    if (report.isFull() || report.intent() != NodePlan.STAY) {
       sum.open.addAll(sum.copies.keySet());
       sum.open.addAll(table.heldBy(sender.id()));
     }
@@ -111,7 +111,7 @@ final class ReportHandler {
         holder.map(Holder::ticket).orElse(0L).equals(copy.map(Copy::ticket).orElse(0L));
     if (holder.isPresent() && !hasItsTicket && assigned.size() < BlobMessage.MAX_ASSIGNMENTS) {
       Entry entry = table.get(id).orElseThrow();
-      Placement placement = supervisor.placement(id);
+      CopyPlacement placement = supervisor.placement(id);
       assigned.add(
           new Assignment(
               id,
@@ -141,7 +141,7 @@ final class ReportHandler {
   }
 
   private boolean observeHolder(Entry entry, Holder holder, NodeReport sum, Optional<Copy> copy) {
-    Placement placement = supervisor.placement(entry.id());
+    CopyPlacement placement = supervisor.placement(entry.id());
     Peer sender = sum.node;
     if (copy.isEmpty() && holder.wasComplete()) {
       // The node has lost its copy, and starts again like any new holder.
@@ -171,7 +171,7 @@ final class ReportHandler {
     if (!copy.state().hasAllPieces()) {
       return false;
     }
-    Placement placement = supervisor.placement(entry.id());
+    CopyPlacement placement = supervisor.placement(entry.id());
     placement.foundSource(sender);
     if (!entry.isPublished()
         || sender.isClient()
@@ -217,16 +217,16 @@ final class ReportHandler {
     return Notice.Kind.UNLISTED;
   }
 
-  private Reliance reliance(Intent intent, NodeReport sum) {
+  private Reliance reliance(NodePlan intent, NodeReport sum) {
     int lastCopies = 0;
     int awaited = 0;
-    for (Copy copy : intent == Intent.STAY ? List.<Copy>of() : sum.copies.values()) {
+    for (Copy copy : intent == NodePlan.STAY ? List.<Copy>of() : sum.copies.values()) {
       Optional<Entry> entry = table.get(copy.id()).filter(Entry::isPublished);
       if (entry.isEmpty()) {
         continue;
       }
       boolean isHolder = holder(entry.get(), sum.node).filter(Holder::wasComplete).isPresent();
-      Placement placement = supervisor.placement(copy.id());
+      CopyPlacement placement = supervisor.placement(copy.id());
       if ((isHolder || copy.state().hasAllPieces())
           && placement.confirmedCopies(entry.get()) == 0) {
         lastCopies++;

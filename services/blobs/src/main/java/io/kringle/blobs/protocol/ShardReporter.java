@@ -6,7 +6,7 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
 import io.kringle.blobs.messages.BlobMessage.Instructions;
-import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.BlobMessage.Reliance;
 import io.kringle.blobs.messages.BlobMessage.Report;
@@ -242,7 +242,7 @@ final class ShardReporter {
   }
 
   private boolean isDeparting() {
-    return owner.intent() != Intent.STAY && awaitsConsent();
+    return owner.intent() != NodePlan.STAY && awaitsConsent();
   }
 
   boolean awaitsConsent() {
@@ -283,7 +283,7 @@ final class ShardReporter {
   void intentChanged() {
     reliance = Optional.empty();
     answeredAt = world.now();
-    if (awaitsConsent() && !(owner.intent() == Intent.STOP && hasDurableReport())) {
+    if (awaitsConsent() && !(owner.intent() == NodePlan.STOP && hasDurableReport())) {
       prompt();
     }
   }

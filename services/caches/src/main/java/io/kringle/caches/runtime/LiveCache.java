@@ -230,7 +230,7 @@ final class LiveCache<T> implements KringleCache<T> {
   private KringleFuture<Boolean> isStored(CacheKey key, Outcome outcome) {
     if (outcome.isRejection()) {
       counters.rejections.increment();
-      return calls.failed(Rejections.of(key, outcome));
+      return calls.failed(RejectionReasons.of(key, outcome));
     }
     if (outcome == Outcome.STORED) {
       counters.puts.increment();

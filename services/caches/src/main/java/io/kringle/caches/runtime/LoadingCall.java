@@ -273,7 +273,9 @@ final class LoadingCall<T> {
       cache.counters.puts.increment();
     } else {
       KringleException reason =
-          outcome.isPresent() ? Rejections.of(key, outcome.get()) : Objects.requireNonNull(unsent);
+          outcome.isPresent()
+              ? RejectionReasons.of(key, outcome.get())
+              : Objects.requireNonNull(unsent);
       if (reason.kind() == KringleException.Kind.INVALID) {
         return cache.calls.failed(reason);
       }

@@ -22,13 +22,13 @@ final class PendingValues {
   Optional<KringleException> add(CacheKey key, int size) {
     if (size > KringleCaches.MAX_VALUE_BYTES) {
       String reason = "it has " + size + " bytes, more than " + KringleCaches.MAX_VALUE_BYTES;
-      return Optional.of(Rejections.of(KringleException.Kind.TOO_LARGE, key, reason));
+      return Optional.of(RejectionReasons.of(KringleException.Kind.TOO_LARGE, key, reason));
     }
     if (bytes.getAndAdd(size) >= maxBytes) {
       remove(size);
       String reason =
           "cache values that wait to be stored fill their share of the heap; write fewer at a time";
-      return Optional.of(Rejections.of(KringleException.Kind.OVERLOADED, key, reason));
+      return Optional.of(RejectionReasons.of(KringleException.Kind.OVERLOADED, key, reason));
     }
     return Optional.empty();
   }

@@ -58,7 +58,7 @@ public final class IdempotencyStore implements Layer {
   public void once(
       String key,
       String name,
-      Memory memory,
+      Policy memory,
       Consumer<Consumer<Result<ServiceResponse>>> handler,
       Consumer<Result<ServiceResponse>> done) {
     new IdempotentRequest(world, client, key, name, memory, handler, done).begin();
@@ -71,5 +71,5 @@ public final class IdempotencyStore implements Layer {
    * @param isIdempotent whether another node may handle the request if the first is lost
    * @param within the caller's timeout
    */
-  public record Memory(Duration keep, boolean isIdempotent, Duration within) {}
+  public record Policy(Duration keep, boolean isIdempotent, Duration within) {}
 }

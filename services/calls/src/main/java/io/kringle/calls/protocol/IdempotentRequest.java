@@ -43,7 +43,7 @@ final class IdempotentRequest {
       ServiceClient client,
       String key,
       String name,
-      IdempotencyStore.Memory memory,
+      IdempotencyStore.Policy memory,
       Consumer<Consumer<Result<ServiceResponse>>> handler,
       Consumer<Result<ServiceResponse>> done) {
     this.world = world;

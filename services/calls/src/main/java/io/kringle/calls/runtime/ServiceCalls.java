@@ -74,13 +74,13 @@ final class ServiceCalls {
       ServiceRequest request,
       Consumer<Duration> retryAfter,
       Consumer<Result<Message>> done) {
-    Call call = new Call(stack, id, request, retryAfter, done);
+    PendingCall call = new PendingCall(stack, id, request, retryAfter, done);
     call.begin();
     return call::cancel;
   }
 
   /** The state of one request, until a node has handled it. */
-  private final class Call {
+  private final class PendingCall {
     private final ProtocolStack stack;
     private final Id key;
     private final ServiceRequest request;
@@ -117,7 +117,7 @@ final class ServiceCalls {
     /** The owner's latest rejection, cached or new. Only the first populates {@code untried}. */
     private Optional<OverloadedPeers.Refused> ofOwner = Optional.empty();
 
-    Call(
+    PendingCall(
         ProtocolStack stack,
         Id key,
         ServiceRequest request,

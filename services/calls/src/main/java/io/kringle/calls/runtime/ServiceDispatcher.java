@@ -291,7 +291,7 @@ final class ServiceDispatcher {
         .once(
             request.key(),
             request.service() + '\n' + request.id(),
-            new IdempotencyStore.Memory(
+            new IdempotencyStore.Policy(
                 options.keep(), options.isIdempotent(), Duration.ofMillis(within)),
             given -> admit(job, given),
             result -> respond(job, result));

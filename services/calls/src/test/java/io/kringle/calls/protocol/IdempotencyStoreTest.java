@@ -18,20 +18,20 @@ import org.junit.jupiter.api.Test;
 /** Requests are handled once, whichever nodes they come to. */
 final class IdempotencyStoreTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
-  private static final IdempotencyStore.Memory MEMORY = memory(false);
+  private static final IdempotencyStore.Policy MEMORY = memory(false);
 
   private Cluster cluster = new Cluster(1, 4);
 
   /** At which nodes each request was handled. */
   private final Map<String, List<Integer>> handled = new HashMap<>();
 
-  private static IdempotencyStore.Memory memory(boolean isIdempotent) {
-    return new IdempotencyStore.Memory(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
+  private static IdempotencyStore.Policy memory(boolean isIdempotent) {
+    return new IdempotencyStore.Policy(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
   }
 
   /** Brings a request to a node, which takes so long to handle it. */
   private Cluster.Answer<ServiceResponse> bring(
-      String request, int number, Duration takes, IdempotencyStore.Memory memory) {
+      String request, int number, Duration takes, IdempotencyStore.Policy memory) {
     Cluster.Node node = cluster.nodes.get(number);
     return node.call(
         done ->
@@ -115,8 +115,8 @@ final class IdempotencyStoreTest {
   /** The time counts from the answer, however long that took. */
   @Test
   void retentionPeriodStartsWhenResponseIsStored() {
-    IdempotencyStore.Memory brief =
-        new IdempotencyStore.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
+    IdempotencyStore.Policy brief =
+        new IdempotencyStore.Policy(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
     bring("a", 1, Duration.ofSeconds(20), brief);
     cluster.run(Duration.ofSeconds(27));
     assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).payload().toUtf8())
@@ -226,7 +226,7 @@ final class IdempotencyStoreTest {
   @Test
   void anExpiredAnswerIsDeletedThoughItsKeyIsNamedLikeAQueue() {
     Cluster.Node node = cluster.nodes.get(0);
-    IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
+    IdempotencyStore.Policy brief = new IdempotencyStore.Policy(MINUTE, false, MINUTE);
     Consumer<Consumer<Result<ServiceResponse>>> handler =
         give -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("x"))));
     cluster.await(

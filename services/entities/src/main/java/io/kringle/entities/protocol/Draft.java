@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * A durable entity while a {@link Turn} changes it.
+ * A durable entity while an {@link EntityBatch} changes it.
  *
  * <p>Invariant: the metadata has at most {@link #MAX_BYTES}, so it fits a record with any state.
  */
@@ -46,7 +46,7 @@ final class Draft {
   private boolean needsWrite;
 
   /** Creates a draft whose messages get ids from {@code firstId} on. */
-  Draft(Snapshot snapshot, LongSupplier clock, long firstId) {
+  Draft(EntitySnapshot snapshot, LongSupplier clock, long firstId) {
     EntityMetadata metadata = snapshot.metadata();
     this.clock = clock;
     nextId = firstId;
@@ -205,8 +205,8 @@ final class Draft {
     outbox.addAll(kept);
   }
 
-  Snapshot snapshot() {
-    return new Snapshot(
+  EntitySnapshot snapshot() {
+    return new EntitySnapshot(
         state,
         new EntityMetadata(
             clock.getAsLong(),

@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a durable entity in turns. A {@link Turn} handles the waiting work against the cached
- * snapshot. Its result is committed by a write on the condition of the cached version, or, if
- * nothing changed, by a read that finds that version.
+ * Runs a durable entity in batches. An {@link EntityBatch} handles the waiting work against the
+ * cached snapshot. Its result is committed by a write on the condition of the cached version, or,
+ * if nothing changed, by a read that finds that version.
  *
- * <p>Invariants: at most one turn is in progress. No response, notification or alarm depends on a
- * turn that is not committed. So any number of activations of one entity are safe.
+ * <p>Invariants: at most one batch is in progress. No response, notification or alarm depends on a
+ * batch that is not committed. So any number of activations of one entity are safe.
  */
 final class DurableActivation extends Activation {
   private static final int MAX_CONFLICTS = 4;
@@ -51,16 +51,16 @@ final class DurableActivation extends Activation {
   private final Inbox inbox;
   private final Outbox outbox;
 
-  /** Oldest first. The first {@link #requestsInTurn} belong to the current turn. */
+  /** Oldest first. The first {@link #requestsInBatch} belong to the current batch. */
   private final List<Request> requests = new ArrayList<>();
 
   private final List<Consumer<Message>> wakes = new ArrayList<>();
-  private int requestsInTurn;
-  private int wakesInTurn;
+  private int requestsInBatch;
+  private int wakesInBatch;
   private Phase phase = Phase.IDLE;
 
   /** The last committed content, with receipts that need no write; null until it is loaded. */
-  private @Nullable Snapshot snapshot;
+  private @Nullable EntitySnapshot snapshot;
 
   private long version;
 
@@ -68,11 +68,11 @@ final class DurableActivation extends Activation {
   private long clockOffset;
 
   private int conflicts;
-  private long turnBegan;
+  private long batchBegan;
 
   private enum Phase {
     IDLE,
-    /** Loading, or validating a turn. */
+    /** Loading, or validating a batch. */
     READING,
     RUNNING,
     WRITING,
@@ -135,7 +135,7 @@ final class DurableActivation extends Activation {
 
   @Override
   boolean isBlocked() {
-    return phase == Phase.RUNNING && millis() - turnBegan > BLOCKED_MILLIS;
+    return phase == Phase.RUNNING && millis() - batchBegan > BLOCKED_MILLIS;
   }
 
   private void notifyReceivers() {
@@ -154,19 +154,19 @@ final class DurableActivation extends Activation {
       return;
     }
     inbox.fetch(snapshot.metadata());
-    List<Turn.Mail> mail = inbox.take();
-    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && !outbox.needsTurn()) {
+    List<EntityBatch.Mail> mail = inbox.take();
+    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && !outbox.needsBatch()) {
       return;
     }
-    List<Turn.Call> calls = new ArrayList<>(requests.size());
+    List<EntityBatch.TimedCommand> calls = new ArrayList<>(requests.size());
     for (Request each : requests) {
       each.command.limitWait(backlog());
-      calls.add(new Turn.Call(each.command, each.deadline + clockOffset));
+      calls.add(new EntityBatch.TimedCommand(each.command, each.deadline + clockOffset));
     }
-    wakesInTurn = wakes.size();
+    wakesInBatch = wakes.size();
     run(
         snapshot,
-        new Turn.Input(outbox.acknowledgements(), wakesInTurn > 0, mail, calls),
+        new EntityBatch.Input(outbox.acknowledgements(), wakesInBatch > 0, mail, calls),
         List.of());
   }
 
@@ -190,10 +190,10 @@ final class DurableActivation extends Activation {
     notifyReceivers();
   }
 
-  /** Runs a turn, in which the {@code overdue} commands fail without reaching the handler. */
-  private void run(Snapshot before, Turn.Input input, List<Bytes> overdue) {
+  /** Runs a batch, in which the {@code overdue} commands fail without reaching the handler. */
+  private void run(EntitySnapshot before, EntityBatch.Input input, List<Bytes> overdue) {
     phase = Phase.RUNNING;
-    turnBegan = millis();
+    batchBegan = millis();
     long offset = clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
     CallWatch watch = type.watch();
@@ -203,7 +203,7 @@ final class DurableActivation extends Activation {
             host.world(),
             watch,
             command -> {
-              // The interrupted thread may never return, so another one repeats the turn.
+              // The interrupted thread may never return, so another one repeats the batch.
               if (phase != Phase.ENDED) {
                 run(before, input, Stream.concat(overdue.stream(), Stream.of(command)).toList());
               }
@@ -217,32 +217,33 @@ final class DurableActivation extends Activation {
                         next.run();
                       }
                     });
-    Runnable turn =
+    Runnable batch =
         () -> {
           WatchedHandler handler = new WatchedHandler(type, entity.key(), watch, overdue);
-          Turn.Output output = new Turn(entity, handler, before, clock, firstId).run(input);
+          EntityBatch.Output output =
+              new EntityBatch(entity, handler, before, clock, firstId).run(input);
           finish.accept(() -> commit(input, output));
         };
     limit.start();
-    type.execute(() -> Handlers.call(turn, thrown -> finish.accept(() -> abort(thrown))));
+    type.execute(() -> Handlers.call(batch, thrown -> finish.accept(() -> abort(thrown))));
   }
 
-  /** The turn itself has failed, for example for lack of memory. */
+  /** The batch itself has failed, for example for lack of memory. */
   private void abort(Throwable thrown) {
     if (phase != Phase.ENDED) {
       end(new Rejected(Failure.Kind.UNAVAILABLE, ApiFailures.reason(thrown)));
     }
   }
 
-  private void commit(Turn.Input input, Turn.Output output) {
+  private void commit(EntityBatch.Input input, EntityBatch.Output output) {
     if (phase == Phase.ENDED) {
       return;
     }
-    requestsInTurn = output.responses().size();
+    requestsInBatch = output.responses().size();
     long handled =
-        requests.stream().limit(requestsInTurn).filter(each -> !each.command.isSkipped()).count();
+        requests.stream().limit(requestsInBatch).filter(each -> !each.command.isSkipped()).count();
     if (handled > 0) {
-      backlog().served((millis() - turnBegan) * 1_000_000 / handled);
+      backlog().served((millis() - batchBegan) * 1_000_000 / handled);
     }
     if (output.needsWrite()) {
       phase = Phase.WRITING;
@@ -255,7 +256,7 @@ final class DurableActivation extends Activation {
               conflict();
             }
           };
-      Snapshot after = output.snapshot();
+      EntitySnapshot after = output.snapshot();
       Optional<Duration> alarm = after.alarm(after.metadata().clock());
       host.records()
           .write(entity, version, after, type.contentType(), alarm, timeout(), then(written));
@@ -273,12 +274,12 @@ final class DurableActivation extends Activation {
     }
   }
 
-  private void committed(Turn.Input input, Turn.Output output) {
-    Snapshot after = output.snapshot();
+  private void committed(EntityBatch.Input input, EntityBatch.Output output) {
+    EntitySnapshot after = output.snapshot();
     snapshot = after;
     conflicts = 0;
-    respondToTurn(output.responses()::get);
-    List<Consumer<Message>> woken = wakes.subList(0, wakesInTurn);
+    respondToBatch(output.responses()::get);
+    List<Consumer<Message>> woken = wakes.subList(0, wakesInBatch);
     woken.forEach(respond -> respond.accept(Handled.NO_REPLY));
     woken.clear();
     inbox.committed(output.acknowledgements());
@@ -297,15 +298,15 @@ final class DurableActivation extends Activation {
     }
   }
 
-  private void respondToTurn(IntFunction<Message> response) {
-    for (int i = 0; i < requestsInTurn; i++) {
+  private void respondToBatch(IntFunction<Message> response) {
+    for (int i = 0; i < requestsInBatch; i++) {
       requests.get(i).respond().accept(response.apply(i));
     }
-    requests.subList(0, requestsInTurn).clear();
-    requestsInTurn = 0;
+    requests.subList(0, requestsInBatch).clear();
+    requestsInBatch = 0;
   }
 
-  /** Another activation, or a user of the store, has changed the record: the turn is repeated. */
+  /** Another activation, or a user of the store, has changed the record: the batch is repeated. */
   private void conflict() {
     if (isStopping) {
       end(NOT_OWNER);
@@ -336,7 +337,7 @@ final class DurableActivation extends Activation {
     Failure.Kind kind = failure.kind();
     boolean isInDoubt = kind == Failure.Kind.OUTCOME_UNKNOWN || kind == Failure.Kind.TIMEOUT;
     if (isInDoubt && phase == Phase.WRITING) {
-      respondToTurn(any -> new InDoubt(failure.message()));
+      respondToBatch(any -> new InDoubt(failure.message()));
     }
     end(new Rejected(isInDoubt ? Failure.Kind.UNAVAILABLE : kind, failure.message()));
   }

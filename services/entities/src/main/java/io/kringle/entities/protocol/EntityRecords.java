@@ -32,7 +32,7 @@ record EntityRecords(Records records, Codec codec) {
    * @param time the entity's clock when it was read
    */
   record Stored(
-      long version, Snapshot snapshot, Optional<String> contentType, long time, int bytes) {}
+      long version, EntitySnapshot snapshot, Optional<String> contentType, long time, int bytes) {}
 
   void read(EntityId entity, Records.Parts parts, Duration timeout, Consumer<Result<Stored>> done) {
     records.readAttached(
@@ -50,7 +50,7 @@ record EntityRecords(Records records, Codec codec) {
                 Result.ok(
                     new Stored(
                         attached.record().version(),
-                        new Snapshot(state, metadata, attached.hasOutlivedValue()),
+                        new EntitySnapshot(state, metadata, attached.hasOutlivedValue()),
                         attached.record().contentType(),
                         metadata.clock() + attached.age().toMillis(),
                         state.map(Bytes::size).orElse(0) + attached.data().size())))
@@ -78,7 +78,7 @@ record EntityRecords(Records records, Codec codec) {
   void write(
       EntityId entity,
       long version,
-      Snapshot snapshot,
+      EntitySnapshot snapshot,
       Optional<String> contentType,
       Optional<Duration> alarm,
       Duration timeout,

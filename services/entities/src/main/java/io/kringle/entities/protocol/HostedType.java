@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** The application's code for one type of entity, on serialized values. */
 public sealed interface HostedType {
-  /** Returns a new watch, for one turn or one actor. */
+  /** Returns a new watch, for one batch or one actor. */
   CallWatch watch();
 
   /** A type whose entities have durable state. */

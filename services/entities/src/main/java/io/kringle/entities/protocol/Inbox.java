@@ -49,8 +49,8 @@ final class Inbox {
 
   private final Map<EntityId, Fetch> fetches = new LinkedHashMap<>();
 
-  /** The fetches whose mail is in the current turn. */
-  private List<Fetch> inTurn = List.of();
+  /** The fetches whose mail is in the current batch. */
+  private List<Fetch> inBatch = List.of();
 
   private long cleanedAt = Long.MIN_VALUE / 2;
 
@@ -59,7 +59,7 @@ final class Inbox {
     final List<Consumer<Message>> notifications;
 
     /** Null until it has arrived; then it takes {@link #bytes} of the mailbox. */
-    Turn.@Nullable Mail mail;
+    EntityBatch.@Nullable Mail mail;
 
     int bytes;
 
@@ -167,7 +167,7 @@ final class Inbox {
         });
   }
 
-  /** Keeps the mail for the next turn, or returns the response if there is no need or no room. */
+  /** Keeps the mail for the next batch, or returns the response if there is no need or no room. */
   private Optional<? extends Message> arrived(Fetch fetch, long cursor, List<Outgoing> outbox) {
     List<Outgoing> own =
         outbox.stream().filter(message -> message.to().equals(activation.entity)).toList();
@@ -184,27 +184,28 @@ final class Inbox {
     if (rejection.isEmpty()) {
       fetch.bytes = bytes;
       fetch.mail =
-          new Turn.Mail(fetch.sender, next == 0 ? 0 : cursor, List.copyOf(own.subList(next, end)));
+          new EntityBatch.Mail(
+              fetch.sender, next == 0 ? 0 : cursor, List.copyOf(own.subList(next, end)));
     }
     return rejection;
   }
 
-  /** Returns the mail for a new turn. */
-  List<Turn.Mail> take() {
-    inTurn =
+  /** Returns the mail for a new batch. */
+  List<EntityBatch.Mail> take() {
+    inBatch =
         fetches.isEmpty()
             ? List.of()
             : fetches.values().stream().filter(fetch -> fetch.mail != null).toList();
-    return inTurn.isEmpty()
+    return inBatch.isEmpty()
         ? List.of()
-        : inTurn.stream().map(fetch -> Objects.requireNonNull(fetch.mail)).toList();
+        : inBatch.stream().map(fetch -> Objects.requireNonNull(fetch.mail)).toList();
   }
 
   void committed(List<Acknowledged> responses) {
-    for (int i = 0; i < inTurn.size(); i++) {
-      end(inTurn.get(i), responses.get(i));
+    for (int i = 0; i < inBatch.size(); i++) {
+      end(inBatch.get(i), responses.get(i));
     }
-    inTurn = List.of();
+    inBatch = List.of();
   }
 
   /** Discards all fetches, because another activation may have moved the cursors. */
@@ -213,7 +214,7 @@ final class Inbox {
       remove(fetch);
       fetch.notifications.forEach(respond -> enqueue(fetch.sender, respond));
     }
-    inTurn = List.of();
+    inBatch = List.of();
   }
 
   void rejectAll(Message response) {

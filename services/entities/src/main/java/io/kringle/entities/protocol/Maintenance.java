@@ -192,7 +192,7 @@ final class Maintenance {
    * After a drop, the entity wakes at once, and delivers the messages that were held up.
    */
   private void write(
-      Removal request, Stored before, Snapshot after, Consumer<Result<WriteOutcome>> done) {
+      Removal request, Stored before, EntitySnapshot after, Consumer<Result<WriteOutcome>> done) {
     Optional<Duration> alarm =
         request instanceof Purge
             ? Optional.empty()

@@ -153,17 +153,17 @@ final class Outbox {
   }
 
   /**
-   * Returns whether the acknowledgements are worth a turn of their own. A turn rewrites the whole
+   * Returns whether the acknowledgements are worth a batch of their own. A batch rewrites the whole
    * outbox, so while the notifications are at their limit, it waits until half of the receivers
    * have answered. Acknowledgements that are lost meanwhile are repeated from the receivers'
    * cursors.
    */
-  boolean needsTurn() {
+  boolean needsBatch() {
     return !acknowledged.isEmpty()
         && (hasCapacity() || 2 * acknowledged.size() >= byReceiver.size());
   }
 
-  /** Returns the acknowledgements for a new turn. */
+  /** Returns the acknowledgements for a new batch. */
   Map<EntityId, Long> acknowledgements() {
     return acknowledged.isEmpty() ? Collections.emptyMap() : new LinkedHashMap<>(acknowledged);
   }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The outcomes that a durable entity remembers, during one {@link Turn}.
+ * The outcomes that a durable entity remembers, during one {@link EntityBatch}.
  *
  * <p>Invariant: until {@link #RETENTION_MILLIS} after the deadline of a handled command, its
  * session has at least its sequence number. Its receipt stays while the caller waits for it, unless

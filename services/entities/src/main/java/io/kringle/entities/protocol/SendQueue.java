@@ -50,7 +50,7 @@ final class SendQueue {
   private final EntityId entity;
   private final Id position;
   private final long session;
-  private final Deque<Call> calls = new ArrayDeque<>(2);
+  private final Deque<PendingCommand> calls = new ArrayDeque<>(2);
 
   /** Whether a timer or the search for the owner will call {@link #resume}. */
   private boolean isPaused;
@@ -65,7 +65,7 @@ final class SendQueue {
   private Duration pause = MIN_PAUSE;
   private String obstacle = "its node was not found";
 
-  private static final class Call {
+  private static final class PendingCommand {
     final long sequence;
     final Command command;
     final Duration timeout;
@@ -81,7 +81,7 @@ final class SendQueue {
     boolean isCancelled;
     Timer expiry = Timer.NONE;
 
-    Call(
+    PendingCommand(
         long sequence,
         Command command,
         Duration timeout,
@@ -112,7 +112,7 @@ final class SendQueue {
       return () -> {};
     }
     long previous = calls.isEmpty() ? 0 : calls.getLast().sequence;
-    Call call = new Call(sequence, command, timeout, client.world.now(), done);
+    PendingCommand call = new PendingCommand(sequence, command, timeout, client.world.now(), done);
     calls.add(call);
     Optional<Peer> owner = isPaused ? Optional.empty() : client.owners.find(position);
     if (owner.isPresent()) {
@@ -127,7 +127,7 @@ final class SendQueue {
   }
 
   /** The call stays in the queue while an attempt may be handled, which keeps the order. */
-  private void cancel(Call call) {
+  private void cancel(PendingCommand call) {
     call.isCancelled = true;
     if (call.destination != null) {
       Cancel request = new Cancel(entity, session, call.sequence);
@@ -137,7 +137,7 @@ final class SendQueue {
     }
   }
 
-  private void send(Call call, long previous, Peer owner) {
+  private void send(PendingCommand call, long previous, Peer owner) {
     call.expiry.cancel();
     call.destination = owner;
     call.sentAt = client.world.now();
@@ -164,11 +164,11 @@ final class SendQueue {
         });
   }
 
-  private Duration left(Call call) {
+  private Duration left(PendingCommand call) {
     return Duration.ofNanos(Math.max(1_000_000, call.deadline - client.world.now()));
   }
 
-  private void answered(Call call, Peer owner, Result<Message> result) {
+  private void answered(PendingCommand call, Peer owner, Result<Message> result) {
     if (result instanceof Result.Failed<Message> failed) {
       failed(call, owner, failed.failure());
       return;
@@ -196,7 +196,7 @@ final class SendQueue {
     }
   }
 
-  private void failed(Call call, Peer owner, Failure failure) {
+  private void failed(PendingCommand call, Peer owner, Failure failure) {
     switch (failure.kind()) {
       case TIMEOUT -> {
         client.owners.remove(owner);
@@ -212,7 +212,7 @@ final class SendQueue {
   }
 
   /** A call in doubt outlasts the rejections that may pass, because only its entity can tell. */
-  private void rejected(Call call, Failure.Kind kind, String reason) {
+  private void rejected(PendingCommand call, Failure.Kind kind, String reason) {
     boolean mayPass = kind == Failure.Kind.OVERLOADED || kind == Failure.Kind.NO_SERVICE;
     if (kind == Failure.Kind.UNAVAILABLE && !call.isInDoubt && !hasTimeToRetry(call)) {
       end(call, unavailable(reason));
@@ -224,7 +224,7 @@ final class SendQueue {
   }
 
   /** An attempt that the deadline cuts short would turn a definite failure into a timeout. */
-  private boolean hasTimeToRetry(Call call) {
+  private boolean hasTimeToRetry(PendingCommand call) {
     long needed = Math.min(2 * (client.world.now() - call.sentAt), MAX_EXPECTED_ATTEMPT.toNanos());
     return left(call).toNanos() > pause.toNanos() + needed;
   }
@@ -235,7 +235,7 @@ final class SendQueue {
 
   /** Gives up the attempts at a dead node. */
   void abandon(Peer node) {
-    for (Call call : calls) {
+    for (PendingCommand call : calls) {
       if (call.destination != null && call.destination.id().equals(node.id())) {
         call.isInDoubt = true;
         retry(call, "node " + node + " does not respond");
@@ -243,7 +243,7 @@ final class SendQueue {
     }
   }
 
-  private void retry(Call call, String reason) {
+  private void retry(PendingCommand call, String reason) {
     if (call.isCancelled && !call.isInDoubt) {
       end(call, Result.failed(CallWindows.CANCELLED));
       return;
@@ -257,16 +257,16 @@ final class SendQueue {
     }
   }
 
-  private void hold(Call call) {
+  private void hold(PendingCommand call) {
     call.destination = null;
     call.expiry = client.world.after(left(call), () -> expire(call));
   }
 
-  private void expire(Call call) {
+  private void expire(PendingCommand call) {
     end(call, call.isInDoubt ? timedOut(call, ": " + obstacle) : unavailable(obstacle));
   }
 
-  private Result<Handled> timedOut(Call call, String detail) {
+  private Result<Handled> timedOut(PendingCommand call, String detail) {
     return Result.failed(
         Failure.Kind.TIMEOUT,
         entity + " did not respond within " + DurationText.of(call.timeout) + detail);
@@ -287,7 +287,7 @@ final class SendQueue {
       return;
     }
     long previous = 0;
-    for (Call call : List.copyOf(calls)) {
+    for (PendingCommand call : List.copyOf(calls)) {
       if (call.destination == null && call.deadline - client.world.now() <= 0) {
         expire(call);
         continue;
@@ -315,7 +315,7 @@ final class SendQueue {
         });
   }
 
-  private void end(Call call, Result<Handled> result) {
+  private void end(PendingCommand call, Result<Handled> result) {
     call.destination = null;
     call.expiry.cancel();
     calls.remove(call);

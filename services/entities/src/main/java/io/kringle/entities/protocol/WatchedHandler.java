@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Calls the handler of a durable entity under its {@link TimeLimit}, during one turn.
+ * Calls the handler of a durable entity under its {@link TimeLimit}, during one batch.
  *
- * @param overdue the commands that have exceeded the limit in earlier runs of the turn
+ * @param overdue the commands that have exceeded the limit in earlier runs of the batch
  */
 record WatchedHandler(HostedType.Durable type, String key, CallWatch watch, List<Bytes> overdue) {
   // Justification: an equal command of another call has not exceeded the limit.

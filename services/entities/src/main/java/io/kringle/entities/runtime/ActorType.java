@@ -180,10 +180,12 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         return;
       }
       try {
-        call.end(new Handled(Optional.of(Payloads.limited("the reply", replies.write(reply))), ""));
+        call.end(
+            new Handled(
+                Optional.of(EntityPayloads.limited("the reply", replies.write(reply))), ""));
       } catch (RuntimeException unserializable) {
         log.accept(unserializable);
-        call.fail(Payloads.failure(unserializable));
+        call.fail(EntityPayloads.failure(unserializable));
       }
     }
 
@@ -232,7 +234,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         }
         return started;
       } catch (Throwable thrown) {
-        reportStop(Optional.of(Payloads.outcome(thrown, types, log)));
+        reportStop(Optional.of(EntityPayloads.outcome(thrown, types, log)));
         return Behaviors.stopped();
       }
     }
@@ -268,7 +270,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
         return next;
       } catch (Throwable thrown) {
         // An Error that reached Akka would terminate the application's actor system.
-        Outcome outcome = Payloads.outcome(thrown, types, log);
+        Outcome outcome = EntityPayloads.outcome(thrown, types, log);
         call.end(outcome);
         return outcome instanceof Handled ? Behaviors.same() : Behaviors.stopped();
       }
@@ -279,7 +281,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       try {
         command = commands.read(envelope.call().command.payload().array());
       } catch (MalformedEntityException mismatch) {
-        envelope.call().fail(Payloads.invalidCommand(mismatch));
+        envelope.call().fail(EntityPayloads.invalidCommand(mismatch));
         return Optional.empty();
       }
       return Optional.of(definition.message().apply(command, envelope.replyTo().<R>unsafeUpcast()));

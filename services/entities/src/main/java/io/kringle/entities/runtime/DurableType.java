@@ -57,7 +57,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     commands = types.of(definition.type().commands());
     replies = types.of(definition.type().replies());
     initialState =
-        Payloads.readable("the initial state", states, states.write(definition.initialState()));
+        EntityPayloads.readable(
+            "the initial state", states, states.write(definition.initialState()));
   }
 
   @Override
@@ -75,14 +76,14 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     return states.contentType();
   }
 
-  // Justification for catching everything: a command must fail alone, and not its whole turn.
+  // Justification for catching everything: a command must fail alone, and not its whole batch.
   @SuppressWarnings("IllegalCatch")
   @Override
   public Result<Transition> handle(String key, Optional<Bytes> stored, Bytes command) {
     try {
       return decodeAndHandle(key, stored, command);
     } catch (Throwable thrown) {
-      Outcome outcome = Payloads.outcome(thrown, types, log);
+      Outcome outcome = EntityPayloads.outcome(thrown, types, log);
       return outcome instanceof Failed bug
           ? Result.failed(bug.kind(), bug.reason())
           : Result.ok(new Transition(stored, false, (Handled) outcome, List.of(), List.of()));
@@ -96,7 +97,7 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     try {
       command = commands.read(payload.array().clone());
     } catch (MalformedEntityException mismatch) {
-      return Result.failed(Payloads.invalidCommand(mismatch));
+      return Result.failed(EntityPayloads.invalidCommand(mismatch));
     }
     try {
       state = states.readOriginal(stored.orElse(initialState).array().clone());
@@ -113,14 +114,14 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     Optional<Bytes> next =
         effect
             .newState()
-            .map(value -> Payloads.readable("the state", states, states.write(state, value)))
+            .map(value -> EntityPayloads.readable("the state", states, states.write(state, value)))
             .or(() -> effect.isDeleted() ? Optional.empty() : stored);
     List<Send> messages = new ArrayList<>(effect.messages().size());
     effect.messages().forEach(message -> messages.add(encode(message)));
     List<TimerChange> timers = new ArrayList<>(effect.timers().size());
     effect.timers().forEach(timer -> timers.add(encode(timer)));
     Optional<Bytes> reply =
-        effect.response().map(value -> Payloads.limited("the reply", replies.write(value)));
+        effect.response().map(value -> EntityPayloads.limited("the reply", replies.write(value)));
     return Result.ok(
         new Transition(next, effect.isDeleted(), new Handled(reply, ""), messages, timers));
   }
@@ -131,7 +132,7 @@ final class DurableType<S, C, R> implements HostedType.Durable {
         (PayloadType<T>) messageTypes.computeIfAbsent(message.type().commands(), types::of);
     return new Send(
         new EntityId(message.type().name(), message.key()),
-        Payloads.readable("a message", type, type.write(message.command())));
+        EntityPayloads.readable("a message", type, type.write(message.command())));
   }
 
   /** Rounds the delay up, and covers the fraction that the entity's clock omits. */
@@ -142,6 +143,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
         delay.isNegative() || delay.isZero() ? 0 : delay.toMillis() + 2,
         timer
             .command()
-            .map(value -> Payloads.readable("a timer's command", commands, commands.write(value))));
+            .map(
+                value ->
+                    EntityPayloads.readable("a timer's command", commands, commands.write(value))));
   }
 }

@@ -36,13 +36,13 @@ record LiveEntityRef<C, R>(
     return outgoing.calls.validating(
         () -> {
           try {
-            Bytes payload = Payloads.limited("the command", commands.write(command));
+            Bytes payload = EntityPayloads.limited("the command", commands.write(command));
             return outgoing.send(
                 new EntityId(type, key),
                 new Command(payload, needsReply, options.idempotencyKey().orElse("")),
                 options.timeout());
-          } catch (Payloads.TooLargeException large) {
-            return outgoing.calls.failed(ApiFailures.of(Payloads.failure(large)));
+          } catch (EntityPayloads.TooLargeException large) {
+            return outgoing.calls.failed(ApiFailures.of(EntityPayloads.failure(large)));
           }
         });
   }

@@ -54,7 +54,7 @@ final class InboxTest {
 
   /** Returns the mail after a notification from version 1, if all reads find no attachment. */
   @SuppressWarnings("unchecked") // Justification: the signature of Records.readAttached.
-  private static List<Turn.Mail> mailIfSenderHas(long version) {
+  private static List<EntityBatch.Mail> mailIfSenderHas(long version) {
     Records.Attached stored =
         new Records.Attached(
             new Versioned(version, Optional.empty()), Bytes.EMPTY, Duration.ZERO, false);
@@ -74,7 +74,7 @@ final class InboxTest {
 
   @Test
   void excerptOfTheCurrentVersionStandsForTheOutbox() {
-    assertThat(mailIfSenderHas(1)).containsExactly(new Turn.Mail(SENDER, 0, EXCERPT));
+    assertThat(mailIfSenderHas(1)).containsExactly(new EntityBatch.Mail(SENDER, 0, EXCERPT));
   }
 
   @Test

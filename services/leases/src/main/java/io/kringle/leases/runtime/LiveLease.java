@@ -46,7 +46,7 @@ final class LiveLease implements Lease, LocalLease.Holder {
   /** Written while holding this object's lock, which also guards {@code watches}. */
   private volatile Phase phase = Phase.HELD;
 
-  private final List<Watch> watches = new ArrayList<>();
+  private final List<ExpiryNotice> watches = new ArrayList<>();
 
   /** Whether the node stops, so that every notice is due. Guarded by this object's lock. */
   private boolean isStopping;
@@ -164,7 +164,7 @@ final class LiveLease implements Lease, LocalLease.Holder {
   }
 
   private void end(Phase outcome) {
-    List<Watch> pending;
+    List<ExpiryNotice> pending;
     synchronized (this) {
       if (phase != Phase.HELD) {
         return;
@@ -173,11 +173,11 @@ final class LiveLease implements Lease, LocalLease.Holder {
       pending = List.copyOf(watches);
       watches.clear();
       if (outcome == Phase.LOST) {
-        pending.forEach(Watch::begin);
+        pending.forEach(ExpiryNotice::begin);
       }
     }
     onEnd.accept(this);
-    for (Watch watch : pending) {
+    for (ExpiryNotice watch : pending) {
       watch.timer.close();
       if (outcome == Phase.LOST) {
         handlers.execute(watch);
@@ -187,12 +187,12 @@ final class LiveLease implements Lease, LocalLease.Holder {
 
   /** Starts the actions that have asked for a notice, now and from now on. */
   void giveNotice() {
-    List<Watch> pending;
+    List<ExpiryNotice> pending;
     synchronized (this) {
       isStopping = true;
       pending = List.copyOf(watches);
     }
-    pending.forEach(Watch::check);
+    pending.forEach(ExpiryNotice::check);
   }
 
   /** Completes when the notices given so far have passed, or the holder releases the lease. */
@@ -237,7 +237,8 @@ final class LiveLease implements Lease, LocalLease.Holder {
           "the notice before expiry must be between 0s and a third of the lease's ttl, %s, was %s"
               .formatted(DurationText.of(max), DurationText.of(notice)));
     }
-    Watch watch = new Watch(notice, Objects.requireNonNull(action, "the action is null"));
+    ExpiryNotice watch =
+        new ExpiryNotice(notice, Objects.requireNonNull(action, "the action is null"));
     Phase seen;
     synchronized (this) {
       seen = phase;
@@ -255,14 +256,14 @@ final class LiveLease implements Lease, LocalLease.Holder {
   }
 
   /** An action that waits for the remaining time to fall to {@code notice}. */
-  private final class Watch implements Runnable {
+  private final class ExpiryNotice implements Runnable {
 
     private final Duration notice;
     private final Runnable action;
     private final CompletableFuture<Void> returned = new CompletableFuture<>();
     private volatile Registration timer = () -> {};
 
-    Watch(Duration notice, Runnable action) {
+    ExpiryNotice(Duration notice, Runnable action) {
       this.notice = notice;
       this.action = action;
     }

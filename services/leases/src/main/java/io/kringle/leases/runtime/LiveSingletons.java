@@ -128,17 +128,17 @@ final class LiveSingletons implements KringleSingletons {
   }
 
   /** The candidate of an offer in one instance of the node. */
-  private record Connection(ProtocolStack stack, SingletonCandidate candidate) {}
+  private record Candidacy(ProtocolStack stack, SingletonCandidate candidate) {}
 
   /** One call of {@link #run}, and the instances that it has started. */
-  private final class Offer implements SingletonCandidate.Host, SingletonInstance.Owner {
+  private final class Offer implements SingletonCandidate.Host, SingletonInstance.EndListener {
 
     private final LeaseSpec spec;
     private final boolean hasTag;
     private final SingletonFactory factory;
     private final String description;
     private final List<SingletonInstance> instances = new CopyOnWriteArrayList<>();
-    private volatile Optional<Connection> connection = Optional.empty();
+    private volatile Optional<Candidacy> connection = Optional.empty();
     private volatile boolean isClosed;
 
     Offer(LeaseSpec spec, boolean hasTag, SingletonFactory factory) {
@@ -167,7 +167,7 @@ final class LiveSingletons implements KringleSingletons {
     private boolean connect(ProtocolStack stack) {
       if (connection.filter(current -> current.stack().equals(stack)).isEmpty()) {
         SingletonCandidate candidate = stack.layer(LeasesLayer.class).candidate(spec, this);
-        connection = Optional.of(new Connection(stack, candidate));
+        connection = Optional.of(new Candidacy(stack, candidate));
         if (isClosed) {
           candidate.stop();
         }

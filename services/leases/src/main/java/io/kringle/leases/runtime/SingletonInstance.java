@@ -17,21 +17,21 @@ final class SingletonInstance implements SingletonSlot {
 
   private final Lease lease;
   private final Handlers handlers;
-  private final Owner owner;
+  private final EndListener owner;
   private final String description;
   private final CompletableFuture<AutoCloseable> started = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /** Learns of the end of an instance, on any thread, before the lease is released. */
-  interface Owner {
+  interface EndListener {
 
     void stopping(boolean hasFailed);
 
     void closed(SingletonInstance instance);
   }
 
-  SingletonInstance(Lease lease, Handlers handlers, Owner owner, String description) {
+  SingletonInstance(Lease lease, Handlers handlers, EndListener owner, String description) {
     this.lease = lease;
     this.handlers = handlers;
     this.owner = owner;

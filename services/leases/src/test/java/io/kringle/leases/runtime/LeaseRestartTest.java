@@ -9,7 +9,7 @@ import io.kringle.KringleLeases;
 import io.kringle.Lease;
 import io.kringle.SingletonOptions;
 import io.kringle.SingletonSlot;
-import io.kringle.node.Breakdown;
+import io.kringle.node.ProtocolCrash;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class LeaseRestartTest {
       KringleFuture<Lease> waiter = leases.acquire("b", TTL, KringleLeases.FOREVER);
       Await.await().until(() -> leases.status("b").await().orElseThrow().waiters() == 1);
 
-      Breakdown.of(node);
+      ProtocolCrash.of(node);
 
       assertThat(waiter.handle((none, failure) -> failure).await(Await.LIMIT))
           .isInstanceOfSatisfying(
@@ -69,7 +69,7 @@ class LeaseRestartTest {
               });
       Await.await().until(() -> slots.size() == 1);
 
-      Breakdown.of(node);
+      ProtocolCrash.of(node);
 
       node.singletons().list("", "", 1).await();
       assertThat(slots.get(0).isValid()).isTrue();

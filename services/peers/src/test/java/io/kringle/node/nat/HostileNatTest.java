@@ -13,7 +13,7 @@ import io.kringle.ring.PathKind;
 import io.kringle.ring.Peer;
 import io.kringle.transport.nat.Circuit;
 import io.kringle.transport.nat.NatMessage.Accepted;
-import io.kringle.transport.nat.NatMessage.Call;
+import io.kringle.transport.nat.NatMessage.Connect;
 import io.kringle.transport.nat.NatMessage.DialledBack;
 import io.kringle.transport.nat.NatMessage.Find;
 import io.kringle.transport.nat.NatMessage.Incoming;
@@ -84,7 +84,7 @@ class HostileNatTest {
     Peer relay = target.nat().relays().get(0);
     stranger.world.send(relay, new Reserve(1, 1000, List.of()));
     stranger.world.send(relay, new Find(2, target.peer.id()));
-    stranger.world.send(relay, new Call(3, target.peer.id(), true, List.of()));
+    stranger.world.send(relay, new Connect(3, target.peer.id(), true, List.of()));
     net.simulation.run(ofSeconds(1));
     assertThat(received(stranger, Response.class)).hasSize(3).allMatch(Refused.class::isInstance);
     assertThat(refusals(stranger)).singleElement().asString().contains("its own ring");
@@ -98,7 +98,7 @@ class HostileNatTest {
     ModelHost other = client(SYMMETRIC);
     for (Peer relay : victim.nat().relays()) {
       for (int i = 0; i < 1000; i++) {
-        flooder.world.send(relay, new Call(-1, victim.peer.id(), true, List.of()));
+        flooder.world.send(relay, new Connect(-1, victim.peer.id(), true, List.of()));
       }
     }
     new Conversation(net, other, victim).awaitNext(ofSeconds(3));
@@ -116,7 +116,7 @@ class HostileNatTest {
     ModelHost target = client(CONE);
     ModelHost caller = client(CONE);
     ModelHost relay = net.host(target.nat().relays().get(0).id());
-    caller.world.send(relay.peer, new Call(-1, target.peer.id(), true, List.of()));
+    caller.world.send(relay.peer, new Connect(-1, target.peer.id(), true, List.of()));
     net.await("a ticket", () -> !received(caller, Accepted.class).isEmpty(), ofSeconds(1));
     Id ticket = received(caller, Accepted.class).get(0).ticket().orElseThrow();
     Circuit circuit = relay.nat().redeem(ticket).orElseThrow();
@@ -133,7 +133,7 @@ class HostileNatTest {
     for (int port = 1; port <= 200; port++) {
       List<Endpoint> addresses =
           List.of(new Endpoint("intranet.example", port), new Endpoint("10.9.9.9", port));
-      scanner.world.send(relay, new Call(-1, victim.peer.id(), false, addresses));
+      scanner.world.send(relay, new Connect(-1, victim.peer.id(), false, addresses));
     }
     net.simulation.run(ofSeconds(1));
     assertThat(victim.dialled).allMatch(Endpoint::isAddress);

@@ -286,7 +286,7 @@ final class ColdBacklogTest {
     accounts.forEach(LeaderMemory.Account::close);
   }
 
-  private record Ballast(long requiredBytes, long cachedBytes) implements LeaderMemory.Holder {
+  private record Ballast(long requiredBytes, long cachedBytes) implements LeaderMemory.MemoryUser {
 
     @Override
     public void dropCaches() {}

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
@@ -19,6 +18,7 @@ import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -58,7 +58,7 @@ final class HistoryJson {
     }
   }
 
-  private static String name(Call call) {
+  private static String name(Invocation call) {
     if (call instanceof Write write) {
       return write.value().isPresent() ? "put" : "delete";
     }
@@ -74,7 +74,7 @@ final class HistoryJson {
     return call instanceof GetStale ? "get_stale" : "get";
   }
 
-  private static ObjectNode arguments(Call call) {
+  private static ObjectNode arguments(Invocation call) {
     ObjectNode json = JSON.createObjectNode();
     if (call instanceof Write write) {
       write.value().ifPresent(value -> json.put("value", value));
@@ -140,8 +140,8 @@ final class HistoryJson {
     return (int) number;
   }
 
-  private static Call call(String operation, JsonFields arguments) {
-    Call call =
+  private static Invocation call(String operation, JsonFields arguments) {
+    Invocation call =
         switch (operation) {
           case "get" -> new Get();
           case "get_stale" -> new GetStale();

@@ -15,7 +15,7 @@ import java.util.Optional;
  *     {@link Unknown}
  */
 public record Operation(
-    int client, String key, Call call, Outcome outcome, long invoked, long returned) {
+    int client, String key, Invocation call, Outcome outcome, long invoked, long returned) {
 
   /** Checks that the response fits the request, and does not precede it. */
   public Operation {
@@ -28,7 +28,7 @@ public record Operation(
     }
   }
 
-  private static boolean fits(Call call, Outcome outcome) {
+  private static boolean fits(Invocation call, Outcome outcome) {
     if (outcome instanceof Unknown || outcome instanceof Failed) {
       return outcome instanceof Unknown || !(call instanceof Expire);
     }
@@ -45,13 +45,13 @@ public record Operation(
   }
 
   /** The kinds of requests. */
-  public sealed interface Call {}
+  public sealed interface Invocation {}
 
   /** Reads the version and value. */
-  public record Get() implements Call {}
+  public record Get() implements Invocation {}
 
   /** Reads a possibly outdated version and value; see {@link ObservedValues}. */
-  public record GetStale() implements Call {}
+  public record GetStale() implements Invocation {}
 
   /**
    * The expiry of a value, which the store may delete from {@link Operation#invoked} on. No client
@@ -60,10 +60,10 @@ public record Operation(
    * @param value the value of the {@link Write}, or the label of the {@link SetExpiry} or {@link
    *     Increment}, that set the expiry; no other operation on this key has it
    */
-  public record Expire(String value) implements Call {}
+  public record Expire(String value) implements Invocation {}
 
   /** Writes a value if a condition holds. An empty value deletes the key. */
-  public record Write(Optional<String> value, Condition condition) implements Call {}
+  public record Write(Optional<String> value, Condition condition) implements Invocation {}
 
   /**
    * Adds to a decimal value, or to 0 if there is none, and keeps the expiry. The outcome is a
@@ -71,7 +71,7 @@ public record Operation(
    *
    * @param label identifies in an {@link Expire} the expiry that it sets if there is no value
    */
-  public record Increment(long delta, Optional<String> label) implements Call {
+  public record Increment(long delta, Optional<String> label) implements Invocation {
     /** Creates an increment that sets no expiry. */
     public Increment(long delta) {
       this(delta, Optional.empty());
@@ -84,7 +84,7 @@ public record Operation(
    *
    * @param label identifies the new expiry in an {@link Expire}
    */
-  public record SetExpiry(String label) implements Call {}
+  public record SetExpiry(String label) implements Invocation {}
 
   /** The condition of a write. */
   public sealed interface Condition {}

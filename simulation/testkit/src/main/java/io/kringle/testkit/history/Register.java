@@ -2,13 +2,13 @@ package io.kringle.testkit.history;
 
 import io.kringle.testkit.history.Linearizability.Counting;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
 import io.kringle.testkit.history.Operation.IfVersion;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -41,7 +41,7 @@ record Register(
   }
 
   /** Returns the register after an operation, or empty if the outcome is impossible here. */
-  Optional<Register> after(Call call, Outcome outcome) {
+  Optional<Register> after(Invocation call, Outcome outcome) {
     if (outcome instanceof Read read) {
       return value.equals(read.value()) ? at(read.version()) : Optional.empty();
     }

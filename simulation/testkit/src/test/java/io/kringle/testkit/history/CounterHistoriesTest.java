@@ -3,12 +3,12 @@ package io.kringle.testkit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.SetExpiry;
@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Test;
 class CounterHistoriesTest {
   private final List<Operation> history = new ArrayList<>();
 
-  private void add(Call call, Outcome outcome) {
+  private void add(Invocation call, Outcome outcome) {
     history.add(operation(call, outcome));
   }
 
-  private Operation operation(Call call, Outcome outcome) {
+  private Operation operation(Invocation call, Outcome outcome) {
     return new Operation(0, "n", call, outcome, 2L * history.size(), 2L * history.size() + 1);
   }
 
   /** Versions only have to ascend here, so that the values alone decide. */
-  private boolean mayFollow(Call call, Outcome outcome) {
+  private boolean mayFollow(Invocation call, Outcome outcome) {
     List<Operation> longer = new ArrayList<>(history);
     longer.add(operation(call, outcome));
     return new Linearizability(1_000).check(longer) instanceof Linearizability.Holds;

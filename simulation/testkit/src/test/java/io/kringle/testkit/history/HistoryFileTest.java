@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
@@ -18,6 +17,7 @@ import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -63,15 +63,15 @@ class HistoryFileTest {
     return HistoryReader.read(new ByteArrayInputStream(file.getBytes(UTF_8)));
   }
 
-  private static Operation of(int client, Call call, Outcome outcome, long start, long end) {
+  private static Operation of(int client, Invocation call, Outcome outcome, long start, long end) {
     return new Operation(client, "k", call, outcome, start, end);
   }
 
-  private static Call put(String value, Condition condition) {
+  private static Invocation put(String value, Condition condition) {
     return new Write(Optional.of(value), condition);
   }
 
-  private static Call delete(Condition condition) {
+  private static Invocation delete(Condition condition) {
     return new Write(Optional.empty(), condition);
   }
 
@@ -123,7 +123,7 @@ class HistoryFileTest {
   @Test
   void exampleCoversEveryCallConditionAndOutcomeType() {
     List<Operation> all = example().stream().map(HistoryLine::operation).toList();
-    assertThat(classes(all.stream().map(Operation::call))).isEqualTo(kindsOf(Call.class));
+    assertThat(classes(all.stream().map(Operation::call))).isEqualTo(kindsOf(Invocation.class));
     assertThat(classes(all.stream().map(Operation::outcome))).isEqualTo(kindsOf(Outcome.class));
     assertThat(
             classes(
@@ -180,7 +180,7 @@ class HistoryFileTest {
     Arbitrary<Condition> conditions =
         Arbitraries.oneOf(
             Arbitraries.of(new Always(), new IfAbsent()), Arbitraries.longs().map(IfVersion::new));
-    Arbitrary<Call> writes =
+    Arbitrary<Invocation> writes =
         Combinators.combine(Arbitraries.strings().optional(), conditions).as(Write::new);
     return Arbitraries.oneOf(
         operations(Arbitraries.just(new Get()), Arbitraries.oneOf(always, read)),
@@ -188,7 +188,7 @@ class HistoryFileTest {
   }
 
   private static Arbitrary<Operation> operations(
-      Arbitrary<Call> calls, Arbitrary<Outcome> outcomes) {
+      Arbitrary<Invocation> calls, Arbitrary<Outcome> outcomes) {
     return Combinators.combine(
             Arbitraries.integers(),
             Arbitraries.strings(),

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.testkit.history.Linearizability.Broken;
 import io.kringle.testkit.history.Linearizability.Holds;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Failed;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
@@ -47,7 +47,7 @@ class KnownHistoriesTest {
     static Line of(String text) {
       Matcher parts = OPERATION.matcher(text);
       assertThat(parts.matches()).as(text).isTrue();
-      Call call = call(parts);
+      Invocation call = call(parts);
       return new Line(
           new Operation(
               parts.group("client").charAt(0) - 'A',
@@ -59,7 +59,7 @@ class KnownHistoriesTest {
           parts.group("wrong").equals("!"));
     }
 
-    private static Call call(Matcher parts) {
+    private static Invocation call(Matcher parts) {
       return parts.group("call").equals("get")
           ? new Get()
           : new Write(
@@ -73,7 +73,7 @@ class KnownHistoriesTest {
           .orElseGet(Always::new);
     }
 
-    private static Outcome outcome(Call call, Matcher parts) {
+    private static Outcome outcome(Invocation call, Matcher parts) {
       return switch (parts.group("outcome")) {
         case "conflict" -> new Conflict();
         case "failed" -> new Failed();

@@ -8,7 +8,6 @@ import io.kringle.testkit.history.Linearizability.Counting;
 import io.kringle.testkit.history.Linearizability.Holds;
 import io.kringle.testkit.history.Linearizability.Undecided;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
@@ -17,6 +16,7 @@ import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -33,22 +33,22 @@ import org.junit.jupiter.api.Test;
 
 /** Histories that a store may give, and histories that none may. */
 class LinearizabilityTest {
-  private static final Call GET = new Get();
+  private static final Invocation GET = new Get();
   private static final Outcome OK = new Written(1);
   private static final Outcome UNKNOWN = new Unknown();
 
   private final List<Operation> history = new ArrayList<>();
   private int client;
 
-  private void add(long invoked, long returned, Call call, Outcome outcome) {
+  private void add(long invoked, long returned, Invocation call, Outcome outcome) {
     history.add(new Operation(client++, "key", call, outcome, invoked, returned));
   }
 
-  private static Call put(String value) {
+  private static Invocation put(String value) {
     return put(value, new Always());
   }
 
-  private static Call put(String value, Condition condition) {
+  private static Invocation put(String value, Condition condition) {
     return new Write(Optional.of(value), condition);
   }
 
@@ -355,7 +355,7 @@ class LinearizabilityTest {
         value = Optional.of("value " + i);
         version++;
       }
-      Call call = reads ? GET : put("value " + i);
+      Invocation call = reads ? GET : put("value " + i);
       Outcome known = reads ? new Read(version, value) : new Written(version);
       given.add(new Operation(i, "key", call, unknown ? UNKNOWN : known, invoked, returned));
     }

@@ -3,11 +3,11 @@ package io.kringle.testkit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Failed;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.GetStale;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Test;
 
 /** What can be said of versions that were seen at any time. */
 class ObservedValuesTest {
-  private static final Call STALE = new GetStale();
+  private static final Invocation STALE = new GetStale();
 
   private final List<Operation> history = new ArrayList<>();
 
-  private void add(long invoked, long returned, Call call, Outcome outcome) {
+  private void add(long invoked, long returned, Invocation call, Outcome outcome) {
     history.add(new Operation(0, "key", call, outcome, invoked, returned));
   }
 
-  private static Call put(String value) {
+  private static Invocation put(String value) {
     return new Write(Optional.of(value), new Always());
   }
 

@@ -134,7 +134,7 @@ public final class EntitiesDriver implements Driver {
     KringleFuture<Tail> reply =
         ask(node, key, hasReply ? new Journals.Append(sent.id, 0) : new Journals.Mute(sent.id));
     track(sent, reply);
-    Operation.Call write = new Operation.Write(value(sent.id), new Operation.Always());
+    Operation.Invocation write = new Operation.Write(value(sent.id), new Operation.Always());
     record(key, write, reply, tail -> new Operation.Written(tail.size()));
   }
 
@@ -173,7 +173,7 @@ public final class EntitiesDriver implements Driver {
 
   private void record(
       String key,
-      Operation.Call call,
+      Operation.Invocation call,
       KringleFuture<Tail> reply,
       Function<Tail, Operation.Outcome> outcome) {
     int index = history.size();

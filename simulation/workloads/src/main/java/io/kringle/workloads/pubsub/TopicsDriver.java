@@ -152,7 +152,7 @@ public final class TopicsDriver implements Driver {
         new ConsumerGroupChecker(checker, topic, "sharers of " + topic, isPoisoned);
     groups.add(group);
     for (int i = 0; i < (context.isLight() ? 2 : 3); i++) {
-      new GroupMember(context, checker, group).begin();
+      new SimulatedConsumer(context, checker, group).begin();
     }
   }
 

@@ -85,8 +85,8 @@ final class BlobWork implements Work {
   }
 
   /** A blob needs its shard of the catalog, and its holders, which are the nodes near its id. */
-  private static Operation operation(ScaleNode node, String name, BlobId id) {
-    return Operation.of(
+  private static MeasuredOperation operation(ScaleNode node, String name, BlobId id) {
+    return MeasuredOperation.of(
         node, name, Shards.collection(Shards.of(id)), Id.fromBytes(id.toBytes(), 0));
   }
 

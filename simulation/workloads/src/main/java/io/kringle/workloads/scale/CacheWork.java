@@ -29,7 +29,7 @@ final class CacheWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "cache get", CacheLayout.shardOf(new CacheKey(NAME, key))),
+            MeasuredOperation.of(node, "cache get", CacheLayout.shardOf(new CacheKey(NAME, key))),
             cache.getAsync(key, CompletableFuture::completedFuture),
             value -> {
               if (!value.equals(key)) {

@@ -35,7 +35,7 @@ final class CallWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "call", Id.ofKey(key)),
+            MeasuredOperation.of(node, "call", Id.ofKey(key)),
             service(node).call(key, key, OPTIONS),
             response -> {});
   }

@@ -25,7 +25,7 @@ final class LeaseWork implements Work {
   @Override
   public void start(ScaleNode node) {
     String name = node.toString();
-    Operation hold = Operation.of(node, "hold", LeaseShards.idOf(name));
+    MeasuredOperation hold = MeasuredOperation.of(node, "hold", LeaseShards.idOf(name));
     context.untilSuccess(
         hold,
         () -> node.kringle().leases().acquire(name, TIME_TO_LIVE, WAIT),
@@ -33,7 +33,7 @@ final class LeaseWork implements Work {
     context.every(node, INTERVAL, () -> lock(node));
   }
 
-  private void lost(Operation hold) {
+  private void lost(MeasuredOperation hold) {
     context
         .outcomes()
         .failed(
@@ -47,7 +47,7 @@ final class LeaseWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "acquire", shard),
+            MeasuredOperation.of(node, "acquire", shard),
             node.kringle().leases().acquire(node.team(), TIME_TO_LIVE, WAIT),
             lease -> {
               Long before = tokens.put(lease.name(), lease.token());
@@ -58,7 +58,10 @@ final class LeaseWork implements Work {
               }
               context
                   .outcomes()
-                  .follow(Operation.of(node, "release", shard), lease.release(), released -> {});
+                  .follow(
+                      MeasuredOperation.of(node, "release", shard),
+                      lease.release(),
+                      released -> {});
             });
   }
 }

@@ -33,7 +33,7 @@ final class Outcomes {
 
   private final LongSupplier clock;
   private final List<Departure> departures = new ArrayList<>();
-  private final Map<Long, Operation> open = new LinkedHashMap<>();
+  private final Map<Long, MeasuredOperation> open = new LinkedHashMap<>();
   private final Map<String, Long> failures = new TreeMap<>();
   private final List<String> examples = new ArrayList<>();
   private long operations;
@@ -62,11 +62,12 @@ final class Outcomes {
   }
 
   /** Counts a call that has just started, and passes on its result if it succeeds. */
-  <T> void follow(Operation operation, CompletionStage<T> call, Consumer<T> next) {
+  <T> void follow(MeasuredOperation operation, CompletionStage<T> call, Consumer<T> next) {
     follow(operation, call, next, () -> {});
   }
 
-  <T> void follow(Operation operation, CompletionStage<T> call, Consumer<T> next, Runnable failed) {
+  <T> void follow(
+      MeasuredOperation operation, CompletionStage<T> call, Consumer<T> next, Runnable failed) {
     long number = operations++;
     long began = clock.getAsLong();
     open.put(number, operation);
@@ -90,7 +91,7 @@ final class Outcomes {
   }
 
   /** Counts a failure of something that has needed its arcs since the given time. */
-  void failed(Operation operation, long beganNanos, Throwable cause) {
+  void failed(MeasuredOperation operation, long beganNanos, Throwable cause) {
     if (operation.node().hasDeparted()) {
       return;
     }

@@ -32,7 +32,7 @@ final class RecordWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "put", Id.ofKey(key)),
+            MeasuredOperation.of(node, "put", Id.ofKey(key)),
             node.kringle().store().put(key, key),
             written -> acknowledged.add(key));
   }
@@ -41,7 +41,9 @@ final class RecordWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "get", Id.ofKey(key)), node.kringle().store().get(key), this::found);
+            MeasuredOperation.of(node, "get", Id.ofKey(key)),
+            node.kringle().store().get(key),
+            this::found);
   }
 
   private void found(StoreEntry entry) {
@@ -55,7 +57,7 @@ final class RecordWork implements Work {
     for (String key : acknowledged) {
       ScaleNode node = context.anyMember();
       context.untilSuccess(
-          Operation.of(node, "get", Id.ofKey(key)),
+          MeasuredOperation.of(node, "get", Id.ofKey(key)),
           () -> node.kringle().store().get(key),
           this::found);
     }

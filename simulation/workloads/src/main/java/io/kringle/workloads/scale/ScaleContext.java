@@ -97,7 +97,7 @@ final class ScaleContext {
 
   /** Repeats an operation until it succeeds or its node departs. Every failure counts. */
   <T> void untilSuccess(
-      Operation operation, Supplier<CompletionStage<T>> attempt, Consumer<T> next) {
+      MeasuredOperation operation, Supplier<CompletionStage<T>> attempt, Consumer<T> next) {
     if (!operation.node().hasDeparted()) {
       outcomes.follow(
           operation,

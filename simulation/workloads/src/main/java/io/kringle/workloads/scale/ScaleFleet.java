@@ -125,7 +125,7 @@ final class ScaleFleet implements Fleet.Listener {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "join", node.id()),
+            MeasuredOperation.of(node, "join", node.id()),
             ring.joined(node.machine().number()),
             kringle -> {
               context.joined(node);

@@ -146,9 +146,9 @@ public final class ScaleSimulation {
             startupMessages / size,
             "sent per node until all watches were current");
     context.outcomes().describe(report);
-    Breakdown messages = traffic.messages();
-    Breakdown bytes = traffic.bytes();
-    Breakdown entries = state.entries();
+    CostBreakdown messages = traffic.messages();
+    CostBreakdown bytes = traffic.bytes();
+    CostBreakdown entries = state.entries();
     report
         .add(
             "mean",
@@ -191,7 +191,7 @@ public final class ScaleSimulation {
         .add("stored_records", records, "in the node's replicas, at the end");
   }
 
-  private Report causes(Breakdown cost, double divisor) {
+  private Report causes(CostBreakdown cost, double divisor) {
     return new Report()
         .add("mean", cost.causesOfMean(plan.nodes(), divisor))
         .add("busiest", cost.causesOfBusiest(divisor));

@@ -36,7 +36,7 @@ final class StateCensus {
   private final Map<Class<?>, List<Reference>> references = new HashMap<>();
   private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Deque<Reached> open = new ArrayDeque<>();
-  private final Breakdown entries = new Breakdown();
+  private final CostBreakdown entries = new CostBreakdown();
 
   /** The entries that every node has, such as its tables of handlers. They would hide growth. */
   private final Map<String, Long> initial;
@@ -56,7 +56,7 @@ final class StateCensus {
     return type.getName().substring(type.getPackageName().length() + 1).replace('$', '.');
   }
 
-  Breakdown entries() {
+  CostBreakdown entries() {
     return entries;
   }
 

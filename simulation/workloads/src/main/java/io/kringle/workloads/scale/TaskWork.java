@@ -25,7 +25,8 @@ final class TaskWork implements Work {
   public void start(ScaleNode node) {
     KringleQueue<String> queue = node.kringle().tasks().queue(node.team(), String.class);
     var unused = queue.work((task, run) -> done.add(task), CONCURRENCY);
-    Operation enqueue = Operation.of(node, "enqueue", Id.ofKey("queue/0/" + node.team()));
+    MeasuredOperation enqueue =
+        MeasuredOperation.of(node, "enqueue", Id.ofKey("queue/0/" + node.team()));
     context.every(
         node,
         INTERVAL,

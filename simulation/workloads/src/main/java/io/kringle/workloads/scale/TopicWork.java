@@ -13,7 +13,7 @@ final class TopicWork implements Work {
   private static final Duration EVERYONE_INTERVAL = Duration.ofSeconds(10);
 
   private final ScaleContext context;
-  private final Deliveries messages = new Deliveries("message");
+  private final DeliveryChecker messages = new DeliveryChecker("message");
 
   TopicWork(ScaleContext context) {
     this.context = context;
@@ -29,7 +29,7 @@ final class TopicWork implements Work {
 
   private void subscribe(ScaleNode node, String topic) {
     context.untilSuccess(
-        Operation.of(node, "subscribe", Id.ofKey(topic)),
+        MeasuredOperation.of(node, "subscribe", Id.ofKey(topic)),
         () ->
             node.kringle()
                 .topics()
@@ -43,7 +43,7 @@ final class TopicWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "publish", Id.ofKey(topic)),
+            MeasuredOperation.of(node, "publish", Id.ofKey(topic)),
             node.kringle().topics().publish(topic, text),
             published -> messages.acknowledged(text));
   }

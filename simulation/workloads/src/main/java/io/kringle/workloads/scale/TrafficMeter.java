@@ -18,14 +18,14 @@ import java.util.Map;
 final class TrafficMeter implements Simulation.Watcher {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final Map<Class<?>, String> names = new HashMap<>();
-  private final Breakdown messages = new Breakdown();
-  private final Breakdown bytes = new Breakdown();
+  private final CostBreakdown messages = new CostBreakdown();
+  private final CostBreakdown bytes = new CostBreakdown();
 
-  Breakdown messages() {
+  CostBreakdown messages() {
     return messages;
   }
 
-  Breakdown bytes() {
+  CostBreakdown bytes() {
     return bytes;
   }
 

@@ -11,7 +11,7 @@ final class WatchWork implements Work {
   private static final Duration PUT_INTERVAL = Duration.ofSeconds(20);
 
   private final ScaleContext context;
-  private final Deliveries changes = new Deliveries("change");
+  private final DeliveryChecker changes = new DeliveryChecker("change");
 
   /** The nodes whose watches are not current yet. */
   private final Set<ScaleNode> catchingUp = new HashSet<>();
@@ -25,7 +25,7 @@ final class WatchWork implements Work {
     String prefix = node.team() + "/";
     catchingUp.add(node);
     context.untilSuccess(
-        Operation.of(node, "watch"),
+        MeasuredOperation.of(node, "watch"),
         () -> node.kringle().store().watchPrefix(prefix, change -> changed(node, prefix, change)),
         watch -> changes.listening(prefix, node));
   }
@@ -46,7 +46,7 @@ final class WatchWork implements Work {
     context
         .outcomes()
         .follow(
-            Operation.of(node, "put", Id.ofKey(key)),
+            MeasuredOperation.of(node, "put", Id.ofKey(key)),
             node.kringle().store().put(key, key),
             written -> changes.acknowledged(key));
   }

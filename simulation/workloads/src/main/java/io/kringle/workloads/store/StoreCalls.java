@@ -10,7 +10,6 @@ import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
 import io.kringle.sim.fleet.Application;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
@@ -21,6 +20,7 @@ import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -88,7 +88,7 @@ final class StoreCalls {
   private Request read(
       Application at,
       String key,
-      Call call,
+      Invocation call,
       KringleFuture<StoreEntry> result,
       Function<StoreEntry, Read> meaning) {
     return history
@@ -200,7 +200,7 @@ final class StoreCalls {
   private <T> Request write(
       Application at,
       String key,
-      Call call,
+      Invocation call,
       Optional<Duration> timeToLive,
       KringleFuture<T> result,
       Function<T, Outcome> meaning) {
@@ -216,7 +216,7 @@ final class StoreCalls {
 
   /** Returns the observations of a write, including the later expiry of its value. */
   private static List<Observation> notes(
-      String key, Call call, Outcome outcome, Optional<Duration> timeToLive) {
+      String key, Invocation call, Outcome outcome, Optional<Duration> timeToLive) {
     List<Observation> notes = new ArrayList<>();
     notes.add(new Observation(key, call, outcome));
     boolean isThere =
@@ -228,7 +228,7 @@ final class StoreCalls {
     return notes;
   }
 
-  private static String expiryLabel(Call call) {
+  private static String expiryLabel(Invocation call) {
     if (call instanceof Increment increment) {
       return increment.label().orElseThrow();
     }

@@ -6,7 +6,7 @@ import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testkit.history.Operation;
-import io.kringle.testkit.history.Operation.Call;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,8 +74,8 @@ final class StoreHistory {
    * An operation on one key that a request implies. It takes effect at least {@code notBefore}
    * after the request.
    */
-  record Observation(String key, Call call, Outcome outcome, Duration notBefore) {
-    Observation(String key, Call call, Outcome outcome) {
+  record Observation(String key, Invocation call, Outcome outcome, Duration notBefore) {
+    Observation(String key, Invocation call, Outcome outcome) {
       this(key, call, outcome, Duration.ZERO);
     }
 

@@ -43,7 +43,7 @@ class OutcomesTest {
 
   private CompletableFuture<Void> call(long position) {
     CompletableFuture<Void> call = new CompletableFuture<>();
-    outcomes.follow(Operation.of(node, "put", at(position)), call, done -> {});
+    outcomes.follow(MeasuredOperation.of(node, "put", at(position)), call, done -> {});
     return call;
   }
 
@@ -88,7 +88,7 @@ class OutcomesTest {
 
   @Test
   void acknowledgedItemThatMissesListenerIsLost() {
-    Deliveries deliveries = new Deliveries("message");
+    DeliveryChecker deliveries = new DeliveryChecker("message");
     deliveries.listening("topic", node);
     List.of("received", "missed", "unacknowledged")
         .forEach(item -> deliveries.sending("topic", item));

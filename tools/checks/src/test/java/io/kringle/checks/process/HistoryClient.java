@@ -3,11 +3,11 @@ package io.kringle.checks.process;
 import io.kringle.testkit.Pause;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Always;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -99,7 +99,7 @@ final class HistoryClient {
         || done.outcome() instanceof Operation.Unknown);
   }
 
-  private Call call(String key) {
+  private Invocation call(String key) {
     return switch (random.nextInt(10)) {
       case 0, 1, 2 -> new Get();
       case 3, 4 -> put(new Always());

@@ -3,12 +3,12 @@ package io.kringle.checks.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.testkit.history.Operation;
-import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Failed;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
@@ -45,7 +45,7 @@ final class HttpOperation {
   private HttpOperation() {}
 
   /** What was told, and what that makes of the question. */
-  private record Answer(Call call, Outcome outcome) {}
+  private record Answer(Invocation call, Outcome outcome) {}
 
   /**
    * Asks a node, and waits for the answer.
@@ -53,14 +53,14 @@ final class HttpOperation {
    * @param number of the client
    * @param base of the node's URLs
    */
-  static Operation ask(int number, String base, String key, Call call) {
+  static Operation ask(int number, String base, String key, Invocation call) {
     HttpRequest request = request(base, key, call);
     long asked = System.nanoTime();
     Answer answer = send(request, call);
     return new Operation(number, key, answer.call(), answer.outcome(), asked, System.nanoTime());
   }
 
-  private static HttpRequest request(String base, String key, Call call) {
+  private static HttpRequest request(String base, String key, Invocation call) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + "/v1/kv/" + key)).timeout(TIMEOUT);
     if (!(call instanceof Write write)) {
@@ -78,7 +78,7 @@ final class HttpOperation {
         .build();
   }
 
-  private static Answer send(HttpRequest request, Call call) {
+  private static Answer send(HttpRequest request, Invocation call) {
     try {
       return answer(CLIENT.send(request, BodyHandlers.ofString()), call);
     } catch (ConnectException | HttpConnectTimeoutException noNodeWasAsked) {
@@ -91,11 +91,11 @@ final class HttpOperation {
   }
 
   /** A read without an answer did nothing; a write may have. */
-  private static Answer withoutAnswer(Call call) {
+  private static Answer withoutAnswer(Invocation call) {
     return new Answer(call, call instanceof Get ? new Failed() : new Unknown());
   }
 
-  private static Answer answer(HttpResponse<String> response, Call call) throws IOException {
+  private static Answer answer(HttpResponse<String> response, Invocation call) throws IOException {
     return switch (response.statusCode()) {
       case 200, 201, 204 ->
           call instanceof Get
@@ -111,7 +111,8 @@ final class HttpOperation {
     };
   }
 
-  private static Answer unavailable(HttpResponse<String> response, Call call) throws IOException {
+  private static Answer unavailable(HttpResponse<String> response, Invocation call)
+      throws IOException {
     JsonNode problem = JSON.readTree(response.body());
     return problem.path("type").asText().equals("urn:kringle:unavailable")
         ? new Answer(call, new Failed())

@@ -51,7 +51,7 @@ public final class JsonCodec<T> {
   private final ObjectWriter treeWriter;
   private final ObjectMapper mapper;
   private final JsonFormat format;
-  private final PlainValues.Slot declared;
+  private final PlainValues.DeclaredType declared;
 
   /**
    * Creates a codec that supports {@code java.time} and {@code Optional}, and keeps numbers exact.

@@ -28,15 +28,15 @@ final class JsonMerge {
   private static final List<String> ZEROS = List.of("null", "false", "0", "0.0");
 
   /** Sets a field of the object at a path, or removes the field if the node is missing. */
-  private record Edit(List<String> path, String name, JsonNode node) {}
+  private record FieldChange(List<String> path, String name, JsonNode node) {}
 
   private final ObjectNode plain;
   private final Predicate<JsonNode> readsBack;
 
   /** By the name of the stored field, because a name tends to be harmless everywhere or nowhere. */
-  private final Map<String, List<Edit>> proposed = new LinkedHashMap<>();
+  private final Map<String, List<FieldChange>> proposed = new LinkedHashMap<>();
 
-  private final List<Edit> accepted = new ArrayList<>();
+  private final List<FieldChange> accepted = new ArrayList<>();
 
   private JsonMerge(ObjectNode after, Predicate<JsonNode> readsBack) {
     this.plain = after;
@@ -55,7 +55,7 @@ final class JsonMerge {
       ObjectNode stored, ObjectNode before, ObjectNode after, Predicate<JsonNode> readsBack) {
     JsonMerge merge = new JsonMerge(after, readsBack);
     merge.propose(List.of(), stored, before, after);
-    List<List<Edit>> rejected = new ArrayList<>();
+    List<List<FieldChange>> rejected = new ArrayList<>();
     merge.accept(List.copyOf(merge.proposed.values()), rejected);
     rejected.stream()
         .filter(group -> group.size() > 1)
@@ -71,7 +71,7 @@ final class JsonMerge {
   }
 
   private void propose(List<String> path, JsonNode stored, JsonNode before, JsonNode after) {
-    List<Edit> unknown = new ArrayList<>();
+    List<FieldChange> unknown = new ArrayList<>();
     for (Map.Entry<String, JsonNode> field : stored.properties()) {
       String name = field.getKey();
       JsonNode was = before.path(name);
@@ -79,7 +79,7 @@ final class JsonMerge {
       if (field.getValue().isObject() && was.isObject() && now.isObject()) {
         propose(Stream.concat(path.stream(), Stream.of(name)).toList(), field.getValue(), was, now);
       } else if (now.equals(was) && !now.equals(field.getValue())) {
-        Edit edit = new Edit(path, name, field.getValue());
+        FieldChange edit = new FieldChange(path, name, field.getValue());
         add(name, edit);
         if (now.isMissingNode()) {
           unknown.add(edit);
@@ -89,7 +89,7 @@ final class JsonMerge {
     for (Map.Entry<String, JsonNode> field : after.properties()) {
       String name = field.getKey();
       if (!stored.has(name) && field.getValue().equals(before.get(name))) {
-        proposeOmission(new Edit(path, name, stored.path(name)), field.getValue(), unknown);
+        proposeOmission(new FieldChange(path, name, stored.path(name)), field.getValue(), unknown);
       }
     }
   }
@@ -98,8 +98,8 @@ final class JsonMerge {
    * A field that was not stored stays out if it seems to be stored under an alias, or if it is
    * zero. Any other default is written, because it may be different tomorrow.
    */
-  private void proposeOmission(Edit omission, JsonNode value, List<Edit> unknown) {
-    Optional<Edit> alias =
+  private void proposeOmission(FieldChange omission, JsonNode value, List<FieldChange> unknown) {
+    Optional<FieldChange> alias =
         unknown.stream()
             .filter(other -> other.node().equals(value))
             .findFirst()
@@ -115,12 +115,12 @@ final class JsonMerge {
     }
   }
 
-  private void add(String group, Edit edit) {
+  private void add(String group, FieldChange edit) {
     proposed.computeIfAbsent(group, none -> new ArrayList<>()).add(edit);
   }
 
   /** Bisects the groups, so that the usual case, in which all are harmless, takes one trial. */
-  private void accept(List<List<Edit>> groups, List<List<Edit>> rejected) {
+  private void accept(List<List<FieldChange>> groups, List<List<FieldChange>> rejected) {
     if (groups.isEmpty() || tryToAccept(groups.stream().flatMap(List::stream).toList())) {
       return;
     }
@@ -132,15 +132,15 @@ final class JsonMerge {
     }
   }
 
-  private boolean tryToAccept(List<Edit> edits) {
+  private boolean tryToAccept(List<FieldChange> edits) {
     return readsBack.test(edited(Stream.concat(accepted.stream(), edits.stream()).toList()))
         && accepted.addAll(edits);
   }
 
   /** Added fields come last, where a stale alias overrides its field and is noticed. */
-  private JsonNode edited(List<Edit> edits) {
+  private JsonNode edited(List<FieldChange> edits) {
     ObjectNode root = plain.deepCopy();
-    for (Edit edit : edits) {
+    for (FieldChange edit : edits) {
       ObjectNode owner = root;
       for (String name : edit.path()) {
         owner = (ObjectNode) owner.path(name);

@@ -44,7 +44,7 @@ final class PlainObject implements PlainValues.Shape {
       List.of(JsonProperty.class, JsonCreator.class, JsonIgnore.class, JsonPropertyOrder.class);
 
   private record Property(
-      BeanPropertyWriter getter, SettableBeanProperty setter, PlainValues.Slot slot) {}
+      BeanPropertyWriter getter, SettableBeanProperty setter, PlainValues.DeclaredType slot) {}
 
   private final Class<?> type;
   private final AnnotatedWithParams creator;

@@ -71,18 +71,18 @@ final class PlainValues {
               ZonedDateTime.class));
 
   private final ObjectMapper mapper;
-  private final Map<JavaType, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<JavaType, DeclaredType> slots = new ConcurrentHashMap<>();
 
   PlainValues(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
   /** A declared type. Its shape is derived on first use, because types may be recursive. */
-  final class Slot {
+  final class DeclaredType {
     private final JavaType type;
     private volatile @Nullable Shape shape;
 
-    private Slot(JavaType type) {
+    private DeclaredType(JavaType type) {
       this.type = type;
     }
 
@@ -104,8 +104,8 @@ final class PlainValues {
     }
   }
 
-  Slot slot(JavaType type) {
-    return slots.computeIfAbsent(type, Slot::new);
+  DeclaredType slot(JavaType type) {
+    return slots.computeIfAbsent(type, DeclaredType::new);
   }
 
   private Shape shapeOf(JavaType type) throws IOException {
@@ -120,14 +120,14 @@ final class PlainValues {
     } else if (raw.isEnum()) {
       return enumShape(raw);
     } else if (raw == Optional.class && !type.containedTypeOrUnknown(0).isReferenceType()) {
-      Slot content = slot(type.containedTypeOrUnknown(0));
+      DeclaredType content = slot(type.containedTypeOrUnknown(0));
       return value -> content.holds(((Optional<?>) value).orElse(null));
     } else if (raw == List.class || raw == Set.class || raw == Collection.class) {
-      Slot element = slot(type.getContentType());
+      DeclaredType element = slot(type.getContentType());
       return value -> Fields.isJdk(value.getClass()) && holdsAll(element, (Collection<?>) value);
     } else if (raw == Map.class && KEYS.contains(type.getKeyType().getRawClass())) {
       Class<?> key = type.getKeyType().getRawClass();
-      Slot content = slot(type.getContentType());
+      DeclaredType content = slot(type.getContentType());
       return value -> isMap(value, key, content);
     } else if (raw.isSealed() && raw.isInterface()) {
       return sealedShape(type);
@@ -135,7 +135,7 @@ final class PlainValues {
     return PlainObject.of(type, mapper, this);
   }
 
-  private static boolean holdsAll(Slot slot, Collection<?> values) {
+  private static boolean holdsAll(DeclaredType slot, Collection<?> values) {
     for (Object value : values) {
       if (!slot.holds(value)) {
         return false;
@@ -144,7 +144,7 @@ final class PlainValues {
     return true;
   }
 
-  private static boolean isMap(Object value, Class<?> keys, Slot content) {
+  private static boolean isMap(Object value, Class<?> keys, DeclaredType content) {
     if (!Fields.isJdk(value.getClass())) {
       return false;
     }
@@ -173,7 +173,7 @@ final class PlainValues {
     if (SCALARS.contains(value.getClass()) || value instanceof Enum<?>) {
       return true;
     }
-    Slot any = slot(mapper.constructType(Object.class));
+    DeclaredType any = slot(mapper.constructType(Object.class));
     return value instanceof Collection<?> elements
         ? Fields.isJdk(value.getClass()) && holdsAll(any, elements)
         : value instanceof Map<?, ?> && isMap(value, String.class, any);
@@ -195,10 +195,10 @@ final class PlainValues {
         || PlainObject.isCustomized(type, mapper)) {
       return NEVER;
     }
-    Map<Class<?>, Slot> records = new ConcurrentHashMap<>();
+    Map<Class<?>, DeclaredType> records = new ConcurrentHashMap<>();
     SealedTypes.leaves(raw).forEach(leaf -> records.put(leaf, slot(mapper.constructType(leaf))));
     return value -> {
-      Slot record = records.get(value.getClass());
+      DeclaredType record = records.get(value.getClass());
       return record != null && record.holds(value);
     };
   }

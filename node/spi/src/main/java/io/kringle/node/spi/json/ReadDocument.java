@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class ReadDocument {
   static final ReadDocument EMPTY = new ReadDocument(JsonDocument.EMPTY);
 
-  private record Owner(
+  private record Container(
       WeakReference<Object> object,
       Class<?> type,
       Map<Object, WeakReference<Object>> parts,
       Map<String, JsonNode> unknownFields) {}
 
   final JsonNode root;
-  private final IdentityHashMap<JsonNode, Owner> owners = new IdentityHashMap<>();
+  private final IdentityHashMap<JsonNode, Container> owners = new IdentityHashMap<>();
 
   ReadDocument(JsonDocument document) {
     this.root = document.root;
@@ -37,7 +37,7 @@ final class ReadDocument {
           }
           owners.put(
               node,
-              new Owner(
+              new Container(
                   new WeakReference<>(object),
                   object.getClass(),
                   parts,
@@ -50,24 +50,24 @@ final class ReadDocument {
   }
 
   boolean hasClass(JsonNode node, Class<?> type) {
-    Owner owner = owners.get(node);
+    Container owner = owners.get(node);
     return owner != null && owner.type() == type;
   }
 
   @Nullable Object ownerOf(JsonNode node) {
-    Owner owner = owners.get(node);
+    Container owner = owners.get(node);
     return owner == null ? null : owner.object().get();
   }
 
   Map<String, JsonNode> unknownFieldsOf(JsonNode node) {
-    Owner owner = owners.get(node);
+    Container owner = owners.get(node);
     return owner == null ? Collections.emptyMap() : owner.unknownFields();
   }
 
   /** Returns the {@linkplain Parts#traceable traceable parts} of an object that still live. */
   Map<Object, Object> partsOf(JsonNode node) {
     Map<Object, Object> live = new LinkedHashMap<>();
-    Owner owner = owners.get(node);
+    Container owner = owners.get(node);
     if (owner != null) {
       owner.parts().forEach((name, part) -> live.compute(name, (same, none) -> part.get()));
     }

@@ -58,7 +58,7 @@ final class RouteRace {
   /** Receives the outcome of a race, once. */
   interface Listener {
     /** {@code directFailure} says what has become of the advertised address, unless that won. */
-    void won(Channel channel, Route route, String directFailure);
+    void won(Channel channel, TunnelRoute route, String directFailure);
 
     void lost(DialFailure failure);
   }
@@ -94,7 +94,7 @@ final class RouteRace {
     TunnelExchange exchange =
         new TunnelExchange(
             request,
-            (channel, entry) -> won(channel, new Route(member, address, entry)),
+            (channel, entry) -> won(channel, new TunnelRoute(member, address, entry)),
             failure -> failed(address, failure, afterFailure));
     running.add(exchange);
     exchange.start(with, address);
@@ -135,7 +135,7 @@ final class RouteRace {
     }
   }
 
-  private void won(Channel channel, Route route) {
+  private void won(Channel channel, TunnelRoute route) {
     end();
     listener.won(channel, route, reasons.getOrDefault(member.endpoint(), SILENT));
   }

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  */
 public final class TunnelClient {
   private static final Logger log = Logs.get(TunnelClient.class);
-  private static final AttributeKey<Route> ROUTE =
+  private static final AttributeKey<TunnelRoute> ROUTE =
       AttributeKey.valueOf(TunnelClient.class, "route");
   private static final int MAX_ENTRIES = 8;
   private static final int MAX_MEMBERS = 1_024;
@@ -48,12 +48,12 @@ public final class TunnelClient {
   /** The most recently successful first. */
   private final List<Endpoint> entries = new ArrayList<>();
 
-  private final BoundedMap<Id, Route> routes = BoundedMap.lru(MAX_MEMBERS);
+  private final BoundedMap<Id, TunnelRoute> routes = BoundedMap.lru(MAX_MEMBERS);
   private final BoundedMap<Id, Failed> failures = new BoundedMap<>(MAX_MEMBERS);
   private final Set<RouteRace> races = new LinkedHashSet<>();
 
   /** The route that is assumed for a member that has not been reached yet. */
-  private Optional<Route> latest = Optional.empty();
+  private Optional<TunnelRoute> latest = Optional.empty();
 
   private boolean hasLogged;
 
@@ -69,7 +69,7 @@ public final class TunnelClient {
   }
 
   /** Returns the route of a channel that this class has opened. */
-  public static Optional<Route> routeOf(Channel channel) {
+  public static Optional<TunnelRoute> routeOf(Channel channel) {
     return channel.hasAttr(ROUTE) ? Optional.of(channel.attr(ROUTE).get()) : Optional.empty();
   }
 
@@ -97,7 +97,7 @@ public final class TunnelClient {
         direct,
         new RouteRace.Listener() {
           @Override
-          public void won(Channel channel, Route route, String directFailure) {
+          public void won(Channel channel, TunnelRoute route, String directFailure) {
             remember(route);
             logOnce(route, directFailure);
             channel.attr(ROUTE).set(route);
@@ -123,7 +123,7 @@ public final class TunnelClient {
         dialer,
         new RouteRace.Listener() {
           @Override
-          public void won(Channel channel, Route route, String directFailure) {
+          public void won(Channel channel, TunnelRoute route, String directFailure) {
             var unused = channel.close();
             if (route.isDirect()) {
               remember(route);
@@ -169,14 +169,14 @@ public final class TunnelClient {
         timeout);
   }
 
-  private void remember(Route route) {
+  private void remember(TunnelRoute route) {
     routes.put(route.member().id(), route);
     failures.remove(route.member().id());
     latest = Optional.of(route);
     reached(route.address());
   }
 
-  private void logOnce(Route route, String directFailure) {
+  private void logOnce(TunnelRoute route, String directFailure) {
     if (route.isTunnelled() && !hasLogged) {
       hasLogged = true;
       log.info(
@@ -192,7 +192,11 @@ public final class TunnelClient {
 
   /** Returns the entry address that a member has needed, or probably will. */
   public Optional<Endpoint> entryFor(Id member) {
-    return routes.find(member).or(() -> latest).filter(it -> !it.isDirect()).map(Route::address);
+    return routes
+        .find(member)
+        .or(() -> latest)
+        .filter(it -> !it.isDirect())
+        .map(TunnelRoute::address);
   }
 
   /** Whether a lost connection or a failed dial says nothing about the member itself. */

@@ -6,7 +6,7 @@ import io.kringle.blobs.protocol.swarm.SwarmMessage.Have;
 import io.kringle.blobs.protocol.swarm.SwarmMessage.Hello;
 import io.kringle.blobs.protocol.swarm.SwarmMessage.Offer;
 import io.kringle.blobs.protocol.swarm.SwarmMessage.Request;
-import io.kringle.blobs.protocol.swarm.Window.Transfer;
+import io.kringle.blobs.protocol.swarm.TransferWindow.Transfer;
 import io.kringle.common.Bytes;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Peer;
@@ -255,7 +255,7 @@ final class Link implements PeerSession {
     }
   }
 
-  private void finish(List<Transfer> transfers, Window window, Transfer transfer) {
+  private void finish(List<Transfer> transfers, TransferWindow window, Transfer transfer) {
     transfers.remove(transfer);
     window.finish(transfer);
     carriedPiece = true;

@@ -29,7 +29,7 @@ final class Swarm {
   final Pieces pieces;
   final PeerFinder finder;
 
-  /** The cost of a piece in a {@link Window}. */
+  /** The cost of a piece in a {@link TransferWindow}. */
   final int cost;
 
   /** At most one link for each peer, including those that are being dialled. */
@@ -52,7 +52,7 @@ final class Swarm {
     this.node = node;
     this.blob = blob;
     this.pieces = pieces;
-    this.cost = Window.costOf(pieceSize);
+    this.cost = TransferWindow.costOf(pieceSize);
     this.finder = new PeerFinder(node, this);
     this.progressNanos = node.host.now();
     this.stallReportedNanos = progressNanos;

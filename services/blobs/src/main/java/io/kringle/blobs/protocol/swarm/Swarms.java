@@ -41,8 +41,8 @@ public final class Swarms {
 
   final SwarmHost host;
   final SwarmConfig config;
-  final Window uploads;
-  final Window downloads;
+  final TransferWindow uploads;
+  final TransferWindow downloads;
   final Set<AcceptedSession> handshakes = new LinkedHashSet<>();
 
   private final Id self;
@@ -65,8 +65,8 @@ public final class Swarms {
     this.self = self;
     this.config = config;
     this.host = host;
-    this.uploads = new Window(host, UPLOAD_WINDOW);
-    this.downloads = new Window(host, DOWNLOAD_WINDOW);
+    this.uploads = new TransferWindow(host, UPLOAD_WINDOW);
+    this.downloads = new TransferWindow(host, DOWNLOAD_WINDOW);
   }
 
   /**

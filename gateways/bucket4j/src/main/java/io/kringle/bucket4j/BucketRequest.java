@@ -6,7 +6,7 @@ import io.github.bucket4j.distributed.remote.Request;
 import java.util.Optional;
 
 /** One request for a bucket. It may be evaluated many times, and one of the results counts. */
-final class Call<T> {
+final class BucketRequest<T> {
   private final Request<T> request;
   private volatile Optional<CommandResult<T>> result = Optional.empty();
   private volatile boolean hasEnded;
@@ -17,7 +17,7 @@ final class Call<T> {
    */
   record Evaluation(Optional<byte[]> changed, Runnable confirm) {}
 
-  Call(Request<T> request) {
+  BucketRequest(Request<T> request) {
     this.request = request;
   }
 

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Sums up one cost by node and by cause, to show which cause grows with the ring. */
-final class Breakdown {
+final class CostBreakdown {
   /** The number of causes in a report. */
   private static final int MAX_CAUSES = 25;
 
@@ -28,13 +28,13 @@ final class Breakdown {
 
   private Map<String, long[]> busiest() {
     return nodes.values().stream()
-        .max(Comparator.comparingLong(Breakdown::total))
+        .max(Comparator.comparingLong(CostBreakdown::total))
         .orElseGet(HashMap::new);
   }
 
   /** Returns the cost of the mean node of a ring of this size. */
   double mean(int size) {
-    return (double) nodes.values().stream().mapToLong(Breakdown::total).sum() / size;
+    return (double) nodes.values().stream().mapToLong(CostBreakdown::total).sum() / size;
   }
 
   /** Returns the cost of the node with the highest cost. */

@@ -6,7 +6,7 @@ import io.kringle.ring.World;
 import java.util.function.Supplier;
 
 /** Holds what the parts of a member's ring protocol share: its environment and its neighbours. */
-final class RingContext {
+final class MembershipContext {
   final World world;
   final RingConfig config;
   final Peer self;
@@ -17,7 +17,7 @@ final class RingContext {
   final LiveLeafSet leafSet;
   final Probes probes;
 
-  RingContext(
+  MembershipContext(
       World world,
       RingConfig config,
       LeafSet alone,

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * Checks that an acknowledged item reaches every receiver that listened to its channel before the
  * item was sent, unless that receiver departs.
  */
-final class Deliveries {
+final class DeliveryChecker {
   private final String what;
   private final Map<String, List<ScaleNode>> listeners = new HashMap<>();
 
@@ -23,7 +23,7 @@ final class Deliveries {
 
   private final Set<String> acknowledged = new HashSet<>();
 
-  Deliveries(String what) {
+  DeliveryChecker(String what) {
     this.what = what;
   }
 

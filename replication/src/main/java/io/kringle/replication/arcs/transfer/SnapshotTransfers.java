@@ -15,7 +15,7 @@ import java.util.Map;
  * transfers send their chunks round-robin. The others wait in a queue, voters before learners. A
  * transfer without replies loses its slot to the next in the queue.
  */
-public final class Transfers {
+public final class SnapshotTransfers {
   private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final double NANOS = 1e9;
@@ -45,7 +45,7 @@ public final class Transfers {
     int proceed();
   }
 
-  public Transfers(World world, ReplicationConfig.Transfer limits) {
+  public SnapshotTransfers(World world, ReplicationConfig.Transfer limits) {
     this.world = world;
     this.limits = limits;
     this.freeAt = world.now();

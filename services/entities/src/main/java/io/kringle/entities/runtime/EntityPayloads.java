@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serializes the values of entities within their size limit. */
-final class Payloads {
-  private Payloads() {}
+final class EntityPayloads {
+  private EntityPayloads() {}
 
   /** Wraps a serialized value, or throws {@link TooLargeException}. */
   static Bytes limited(String name, byte[] value) {

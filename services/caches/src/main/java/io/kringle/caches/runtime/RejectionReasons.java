@@ -6,9 +6,9 @@ import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Outcome;
 
 /** Explains why a value is not stored. */
-final class Rejections {
+final class RejectionReasons {
 
-  private Rejections() {}
+  private RejectionReasons() {}
 
   static KringleException of(KringleException.Kind kind, CacheKey key, String reason) {
     return new KringleException(kind, "the value of " + key + " is not stored: " + reason);

@@ -3,7 +3,7 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
-import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Decides which nodes keep the durable copies of one blob, from the reports that the catalog's
  * leader has received in its term. All times are those of {@link World#now}.
  */
-final class Placement {
+final class CopyPlacement {
   /** The timeout for a node's report while its copy is awaited. */
   private static final long RESPONSE_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
@@ -58,7 +58,7 @@ final class Placement {
   private long putStartedAt;
   private long putPolledAt;
 
-  Placement(World world, BlobsConfig config, NodeStates nodes) {
+  CopyPlacement(World world, BlobsConfig config, NodeStates nodes) {
     this.world = world;
     this.config = config;
     this.nodes = nodes;
@@ -138,7 +138,7 @@ final class Placement {
         confirmed.size() >= wanted ? confirmed.subList(0, wanted) : entry.holders()) {
       Observation last = observations.of(holder);
       if ((last.is(CopyState.COMPLETE) && !isEarly) || holder.wasComplete()) {
-        if (!mayLeave || nodes.intent(holder.node()) != Intent.LEAVE) {
+        if (!mayLeave || nodes.intent(holder.node()) != NodePlan.LEAVE) {
           holders.add(new Holder(holder.node(), holder.ticket(), true, isSilent(holder)));
         }
       } else if (isExpected(holder)) {
@@ -156,7 +156,7 @@ final class Placement {
   private void recruit(List<Holder> holders, int wanted, PlacementCandidates candidates) {
     boolean isUrgent =
         isPutting()
-            || (holders.stream().anyMatch(each -> nodes.intent(each.node()) == Intent.STOP)
+            || (holders.stream().anyMatch(each -> nodes.intent(each.node()) == NodePlan.STOP)
                 && holders.stream().filter(this::isDependable).count() < majority(wanted));
     Predicate<Holder> counts = isUrgent ? this::isDependable : this::isExpected;
     List<Peer> counted = holders.stream().filter(counts).map(Holder::node).toList();
@@ -391,7 +391,7 @@ final class Placement {
   private boolean isExpected(Holder holder) {
     Observation last = observations.of(holder);
     return !isSilent(holder)
-        && nodes.intent(holder.node()) != Intent.LEAVE
+        && nodes.intent(holder.node()) != NodePlan.LEAVE
         && !last.is(CopyState.NO_SPACE)
         && !last.is(CopyState.FAILED);
   }

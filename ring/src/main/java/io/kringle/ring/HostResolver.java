@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Looks up the addresses of host names for a protocol. Answers may be late, partial or stale. */
-public interface Resolver {
+public interface HostResolver {
   /** The maximum number of addresses in an answer. */
   int MAX_ADDRESSES = 256;
 
   /** The resolver of a network in which every endpoint is an address. */
-  Resolver NONE =
-      new Resolver() {
+  HostResolver NONE =
+      new HostResolver() {
         @Override
         public boolean isName(Endpoint endpoint) {
           return false;

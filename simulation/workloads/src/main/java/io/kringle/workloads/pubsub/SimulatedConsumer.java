@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * It acknowledges immediately, later or never, and rejects some messages. Once the faults have
  * ended, it neither leaves nor drops acknowledgements.
  */
-final class GroupMember {
+final class SimulatedConsumer {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -43,7 +43,7 @@ final class GroupMember {
   private final GroupOptions options;
   private Optional<Session> present = Optional.empty();
 
-  GroupMember(RingContext context, TopicsChecker checker, ConsumerGroupChecker group) {
+  SimulatedConsumer(RingContext context, TopicsChecker checker, ConsumerGroupChecker group) {
 
     this.context = context;
 

@@ -15,16 +15,17 @@ import org.jspecify.annotations.Nullable;
  * One call of a method with {@code sync = true}. Runs the method whenever the cache gives this call
  * its turn, and remembers the latest run, which may still serve the caller if the cache fails.
  */
-final class Load {
+final class SynchronizedLoad {
   /** The loads that wait for the current thread. */
-  private static final ThreadLocal<List<Load>> WAITING = ThreadLocal.withInitial(List::of);
+  private static final ThreadLocal<List<SynchronizedLoad>> WAITING =
+      ThreadLocal.withInitial(List::of);
 
   private final KringleCache<Cached> cache;
   private final String key;
   private final Failures failures;
   private final Executor executor;
   private final Supplier<? extends CompletableFuture<?>> method;
-  private final List<Load> outer = WAITING.get();
+  private final List<SynchronizedLoad> outer = WAITING.get();
 
   /** The latest run for which the cache has asked. Guarded by this object. */
   private @Nullable CompletableFuture<Cached> latest;
@@ -33,7 +34,7 @@ final class Load {
   private boolean hasFailed;
 
   /** Must be created on the caller's thread. */
-  Load(
+  SynchronizedLoad(
       KringleCache<Cached> cache,
       String key,
       Failures failures,
@@ -66,8 +67,8 @@ final class Load {
 
   private CompletableFuture<Cached> onTurn() {
     // Delays the method until the lock is released.
-    CompletableFuture<Load> turn = new CompletableFuture<>();
-    CompletableFuture<Cached> run = turn.thenCompose(Load::run);
+    CompletableFuture<SynchronizedLoad> turn = new CompletableFuture<>();
+    CompletableFuture<Cached> run = turn.thenCompose(SynchronizedLoad::run);
     synchronized (this) {
       if (hasFailed) {
         return CompletableFuture.failedFuture(new CancellationException("the call has ended"));
@@ -100,11 +101,12 @@ final class Load {
   }
 
   private CompletableFuture<Cached> run() {
-    return CompletableFuture.completedFuture(this).thenComposeAsync(Load::invoke, executor);
+    return CompletableFuture.completedFuture(this)
+        .thenComposeAsync(SynchronizedLoad::invoke, executor);
   }
 
   private CompletableFuture<Cached> invoke() {
-    List<Load> before = WAITING.get();
+    List<SynchronizedLoad> before = WAITING.get();
     WAITING.set(Stream.concat(outer.stream(), Stream.of(this)).toList());
     try {
       return method.get().thenApply(Cached::new);

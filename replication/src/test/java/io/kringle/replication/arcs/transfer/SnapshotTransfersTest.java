@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Turns, places and pauses of the transfers that one node sends. */
-final class TransfersTest {
+final class SnapshotTransfersTest {
   private static final int CHUNK = 1_000;
   private static final ReplicationConfig.Transfer LIMITS =
       new ReplicationConfig.Transfer(100_000, CHUNK, 2);
@@ -25,14 +25,14 @@ final class TransfersTest {
   private final Peer self = new Peer(Id.ofKey("self"), new Endpoint("10.0.0.1", 1), 1);
   private final List<String> sent = new ArrayList<>();
   private World world;
-  private Transfers transfers;
+  private SnapshotTransfers transfers;
 
-  TransfersTest() {
+  SnapshotTransfersTest() {
     simulation.start(
         self,
         bare -> {
           world = bare;
-          transfers = new Transfers(bare, LIMITS);
+          transfers = new SnapshotTransfers(bare, LIMITS);
           return new Silence();
         });
   }
@@ -49,7 +49,7 @@ final class TransfersTest {
   }
 
   /** Has so many pieces to send, each answered at once; none, and its receiver keeps silent. */
-  private final class Sender implements Transfers.Sender {
+  private final class Sender implements SnapshotTransfers.Sender {
     private final String name;
     private final boolean toVoter;
     private int left;

@@ -13,7 +13,7 @@ import java.util.List;
  * <p>A transfer that takes several times as long as usual is <em>overdue</em>. It continues, but
  * leaves the window, so that slow, dead and hostile peers cannot keep the node's link idle.
  */
-final class Window {
+final class TransferWindow {
   /** A piece costs one unit for each 128 KiB, so that small pieces cover a round trip too. */
   private static final int UNIT_BYTES = 128 << 10;
 
@@ -58,7 +58,7 @@ final class Window {
     }
   }
 
-  Window(SwarmHost host, int capacity) {
+  TransferWindow(SwarmHost host, int capacity) {
     this.host = host;
     this.capacity = capacity;
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Messages that make clients visible to the members, and to whoever asks the members. */
-public sealed interface ClientMessage extends Message {
+public sealed interface ClientListMessage extends Message {
   /** The maximum number of counts in a report, and of clients in a page. */
   int MAX_ITEMS = 1_000;
 
@@ -39,27 +39,27 @@ public sealed interface ClientMessage extends Message {
    * @param isLast whether the client stops, or reports to another member from now on
    */
   record ClientReport(ClientProfile profile, List<OperationTally.Count> operations, boolean isLast)
-      implements ClientMessage {
+      implements ClientListMessage {
     public ClientReport {
       operations = Ranges.atMost("operations", MAX_ITEMS, operations);
     }
   }
 
   /** The response to a {@link ClientReport}. */
-  record ReportAccepted() implements ClientMessage {}
+  record ReportAccepted() implements ClientListMessage {}
 
   /**
    * Asks a member for the clients that report to it, in the order of their ids. Like the HTTP
    * route, it is for the role {@code monitor}.
    */
-  record ListClients(Optional<Id> after) implements ClientMessage {}
+  record ListClients(Optional<Id> after) implements ClientListMessage {}
 
   /**
    * The response to {@link ListClients}. A page with fewer than {@link #MAX_ITEMS} is the last.
    *
    * @param isPartial whether the member's table is full, so that it may lack clients
    */
-  record ClientPage(List<VerifiedClient> clients, boolean isPartial) implements ClientMessage {
+  record ClientPage(List<VerifiedClient> clients, boolean isPartial) implements ClientListMessage {
     public ClientPage {
       clients = Ranges.atMost("clients", MAX_ITEMS, clients);
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param wasDeleted whether the store has deleted the state since the metadata was written
  */
-record Snapshot(Optional<Bytes> state, EntityMetadata metadata, boolean wasDeleted) {
+record EntitySnapshot(Optional<Bytes> state, EntityMetadata metadata, boolean wasDeleted) {
   private static final long MIN_RETRY_MILLIS = 1_000;
   private static final long MAX_RETRY_MILLIS = 30_000;
 

@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
  * timers, messages of other entities and commands, in that order. It runs on a handler thread, and
  * shares nothing mutable with the node. Its responses are valid only once its result is committed.
  */
-final class Turn {
-  /** The time after which a turn begins no further command. */
+final class EntityBatch {
+  /** The time after which a batch begins no further command. */
   private static final long MAX_MILLIS = 250;
 
   private static final long TIMER_RETRY_MILLIS = 5_000;
@@ -52,7 +52,7 @@ final class Turn {
   private final LongSupplier clock;
 
   /** A command, with its caller's deadline on the entity's clock. */
-  record Call(QueuedCommand queued, long deadline) {
+  record TimedCommand(QueuedCommand queued, long deadline) {
     Invoke request() {
       return queued.request;
     }
@@ -67,29 +67,37 @@ final class Turn {
   record Mail(EntityId sender, long cursor, List<Outgoing> messages) {}
 
   /**
-   * The work of a turn.
+   * The work of a batch.
    *
    * @param acknowledgements the last message that each receiver has handled
    * @param isWoken whether the alarm has fired, and so must be set again
    */
   record Input(
-      Map<EntityId, Long> acknowledgements, boolean isWoken, List<Mail> mail, List<Call> calls) {}
+      Map<EntityId, Long> acknowledgements,
+      boolean isWoken,
+      List<Mail> mail,
+      List<TimedCommand> calls) {}
 
   /**
-   * The result of a turn, with the responses in the order of the input. Calls beyond the responses
-   * wait for the next turn.
+   * The result of a batch, with the responses in the order of the input. Calls beyond the responses
+   * wait for the next batch.
    *
    * @param needsWrite if false, it suffices to check that the record is unchanged
    */
   record Output(
-      Snapshot snapshot,
+      EntitySnapshot snapshot,
       long bytes,
       boolean needsWrite,
       Optional<String> timerFailure,
       List<Acknowledged> acknowledgements,
       List<EntityMessage> responses) {}
 
-  Turn(EntityId entity, WatchedHandler handler, Snapshot before, LongSupplier clock, long firstId) {
+  EntityBatch(
+      EntityId entity,
+      WatchedHandler handler,
+      EntitySnapshot before,
+      LongSupplier clock,
+      long firstId) {
     this.entity = entity;
     this.handler = handler;
     this.clock = clock;
@@ -171,10 +179,10 @@ final class Turn {
   }
 
   /** Responds to the first calls. It ends in time for their callers, who wait for the commit. */
-  private List<EntityMessage> respond(List<Call> calls) {
+  private List<EntityMessage> respond(List<TimedCommand> calls) {
     List<EntityMessage> responses = new ArrayList<>(calls.size());
     long end = clock.getAsLong() + MAX_MILLIS;
-    for (Call call : calls) {
+    for (TimedCommand call : calls) {
       if (obstacle(call).isEmpty()) {
         if (!responses.isEmpty() && clock.getAsLong() >= end) {
           break;
@@ -186,11 +194,11 @@ final class Turn {
     return responses;
   }
 
-  private Optional<Failed> obstacle(Call call) {
+  private Optional<Failed> obstacle(TimedCommand call) {
     return call.queued().obstacle(handler.watch().nanos());
   }
 
-  private EntityMessage respond(Call call) {
+  private EntityMessage respond(TimedCommand call) {
     Invoke request = call.request();
     ReceiptTable receipts = draft.receipts;
     if (clock.getAsLong() - call.deadline() > ReceiptTable.RETENTION_MILLIS / 2) {
@@ -219,7 +227,7 @@ final class Turn {
   }
 
   /** Answers a known idempotency key, which needs room for at most a new session. */
-  private EntityMessage repeat(Call call, Handled earlier) {
+  private EntityMessage repeat(TimedCommand call, Handled earlier) {
     if (!fits(EntityMetadata.ELEMENT_BYTES, Draft.MAX_BYTES)) {
       return full();
     }
@@ -227,7 +235,7 @@ final class Turn {
     return earlier;
   }
 
-  private EntityMessage execute(Call call) {
+  private EntityMessage execute(TimedCommand call) {
     Optional<Failed> obstacle = obstacle(call);
     if (obstacle.isPresent()) {
       return record(call, obstacle.get(), Optional.empty());
@@ -252,7 +260,7 @@ final class Turn {
   }
 
   /** Applies an effect and remembers its outcome, if both fit. */
-  private EntityMessage record(Call call, Outcome outcome, Optional<Transition> effect) {
+  private EntityMessage record(TimedCommand call, Outcome outcome, Optional<Transition> effect) {
     long added = effect.map(draft::growth).orElse(0L);
     long cost = ReceiptTable.cost(call.request(), outcome, effect.isPresent());
     long growth = added + cost;

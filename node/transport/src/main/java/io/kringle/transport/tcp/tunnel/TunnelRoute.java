@@ -10,7 +10,7 @@ import io.kringle.ring.Peer;
  * @param address the address that the client has dialled
  * @param entry the member that has accepted the connection there
  */
-public record Route(Peer member, Endpoint address, Id entry) {
+public record TunnelRoute(Peer member, Endpoint address, Id entry) {
 
   /** Whether another member passes the bytes on. */
   public boolean isTunnelled() {

@@ -1,0 +1,15 @@
+package io.kringle.workloads.scale;
+
+import io.kringle.ring.Id;
+import java.util.List;
+
+/**
+ * Describes a call of the API.
+ *
+ * @param needs the ids whose arcs serve the call
+ */
+record MeasuredOperation(ScaleNode node, String name, List<Id> needs) {
+  static MeasuredOperation of(ScaleNode node, String name, Id... needs) {
+    return new MeasuredOperation(node, name, List.of(needs));
+  }
+}
