@@ -146,10 +146,9 @@
     <publish.skip>false</publish.skip>
     <maven.deploy.skip>${publish.skip}</maven.deploy.skip>
 
-    <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
-    <lint.skip>false</lint.skip>
-    <!-- Error Prone, NullAway and doc lint take minutes; the profile thorough adds them. -->
-    <errorprone.skip>true</errorprone.skip>
+    <!-- Static analysis takes minutes; the profile thorough adds it. Of sources, and of byte code. -->
+    <lint.skip>true</lint.skip>
+    <forbiddenapis.skip>true</forbiddenapis.skip>
 
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
     <javac.lint.newer/>
@@ -159,8 +158,14 @@
       does without it too (.mvn/jvm.config).
     -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <!-- How many classes of tests of a module run at a time: a simulation uses one core, and a test of processes often waits. -->
-    <test.forks>2</test.forks>
+    <test.jvm.system/>
+    <!-- The main class whose run lists the classes that child JVMs share. It pays only for many children. -->
+    <test.training/>
+    <!--
+      How many classes of tests of a module run at a time. They share one JVM, which loads and compiles the code only once.
+      Modules whose tests mostly wait raise it.
+    -->
+    <test.concurrency>2</test.concurrency>
     <!-- Tests of this tag run with the profile thorough only. -->
     <test.excluded>long</test.excluded>
     <!-- Short, so that a change that makes a test hang is reported soon. -->
@@ -782,20 +787,19 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Xmx2g -XX:+UseSerialGC -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=target ${test.jvm.compiler} ${test.jvm.newer}</argLine>
-          <forkCount>${test.forks}</forkCount>
-          <reuseForks>true</reuseForks>
+          <!-- Verifying what javac wrote takes a sixth of the time of a short JVM. -->
+          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Xms768m -Xmx3g -Xmn400m -XX:+UseSerialGC -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=target ${test.jvm.compiler} ${test.jvm.system} ${test.jvm.newer}</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
-          <!-- The same on every machine, and the short ones of the top packages last, so that no fork is left with a long one. -->
+          <!-- The same on every machine, and the short ones of the top packages last, so that no thread is left with a long one. -->
           <runOrder>reversealphabetical</runOrder>
-          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>${test.included}</include>
           </includes>
           <systemPropertyVariables>
             <kringle.root>${root.dir}</kringle.root>
-            <kringle.test.shared-classes>${project.build.directory}</kringle.test.shared-classes>
+            <kringle.test.training>${test.training}</kringle.test.training>
           </systemPropertyVariables>
           <properties>
             <!-- On a thread of its own, a test that hangs is named with its stack even if it ignores interrupts. -->
@@ -803,6 +807,11 @@
               junit.jupiter.execution.timeout.default = ${test.timeout}
               junit.jupiter.execution.timeout.mode = disabled_on_debug
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.mode.classes.default = concurrent
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.concurrency}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.concurrency}
               jqwik.reporting.onlyFailures = true
               jqwik.database = target/jqwik-database
             </configurationParameters>
@@ -889,51 +898,25 @@
   </build>
 
   <profiles>
-    <!--
-      What most changes break, in a quarter of the time: every module compiles, and the quick tests
-      run. Left out are rings of processes, long simulations, and the checks of sources.
-    -->
-    <profile>
-      <id>quick</id>
-      <properties>
-        <lint.skip>true</lint.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <excludes>
-                <exclude>io/kringle/checks/process/**</exclude>
-                <exclude>io/kringle/dist/**</exclude>
-                <exclude>**/sim/**</exclude>
-                <exclude>io/kringle/workloads/**</exclude>
-                <exclude>**/CopiedDirectoryTest.java</exclude>
-                <exclude>**/ReadmeTest.java</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- What CI runs: long simulations and long lives of rings of processes as well. -->
+    <!-- What CI runs: static analysis and the tests of the tag long as well. -->
     <profile>
       <id>thorough</id>
       <properties>
         <test.excluded/>
         <test.timeout>10 m</test.timeout>
-        <errorprone.skip>false</errorprone.skip>
+        <test.training>io.kringle.cli.CdsTrainingRun</test.training>
+        <lint.skip>false</lint.skip>
+        <forbiddenapis.skip>false</forbiddenapis.skip>
       </properties>
     </profile>
     <!--
-      With quick, for a second JDK: what meets the platform, which is sockets, disks, keys, threads and child
+      For a second JDK: what meets the platform, which is sockets, disks, keys, threads and child
       processes. Protocols, simulations and most routes and commands are the same on each.
     -->
     <profile>
       <id>another-jdk</id>
       <properties>
+        <test.excluded/>
         <test.timeout>10 m</test.timeout>
         <test.included>
           io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
@@ -1025,6 +1008,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <!-- Page faults are expensive in virtual machines. -->
+        <test.jvm.system>-XX:+UseTransparentHugePages</test.jvm.system>
+      </properties>
     </profile>
     <profile>
       <id>jdk-21</id>

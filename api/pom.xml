@@ -15,11 +15,6 @@
   <name>Kringle api</name>
   <description>The Java API: all types that an application imports, and what parts of a node are given of it.</description>
 
-  <properties>
-    <!-- The tests take less time than a second JVM needs to warm up. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <!-- Optional: only JacksonCodec names it, and no other type of the API leads to that class. -->
     <dependency>

@@ -17,8 +17,8 @@
 
   <properties>
     <publish.skip>true</publish.skip>
-    <!-- Many tests wait for processes and timeouts. -->
-    <test.forks>3</test.forks>
+    <!-- These tests often wait for real nodes. -->
+    <test.concurrency>3</test.concurrency>
     <!-- The commit that the command line reports as its version; the kringle script sets it. -->
     <build.commit>-</build.commit>
   </properties>

@@ -17,8 +17,8 @@
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
-    <!-- Its tests on real nodes mostly wait. -->
-    <test.forks>4</test.forks>
+    <!-- These tests often wait for real nodes. -->
+    <test.concurrency>3</test.concurrency>
   </properties>
 
   <dependencies>

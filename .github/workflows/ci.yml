@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [workflow, alerts, deploy, verify, demo, mesh, nat, spring-boot, release, newer-jdk]
+        stage: [workflow, alerts, deploy, lint, verify, demo, mesh, nat, spring-boot, release, newer-jdk]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -16,11 +16,6 @@
   <name>Kringle auth</name>
   <description>Tokens, roles and the authenticator that all front ends of a node share.</description>
 
-  <properties>
-    <!-- The tests take less time than a second JVM needs to warm up. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

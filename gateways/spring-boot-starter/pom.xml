@@ -18,7 +18,8 @@
 
   <properties>
     <spring.allowed>true</spring.allowed>
-    <test.forks>1</test.forks>
+    <!-- Spring Boot reconfigures the logging of the whole JVM. -->
+    <test.concurrency>1</test.concurrency>
   </properties>
 
   <dependencies>

@@ -17,8 +17,8 @@
   <description>A member or client with all standard features, the storage engines, HTTP, the console and WebRTC.</description>
 
   <properties>
-    <!-- Its tests wait for real time more than they work. -->
-    <test.forks>4</test.forks>
+    <!-- These tests often wait for real nodes. -->
+    <test.concurrency>3</test.concurrency>
   </properties>
 
   <dependencies>

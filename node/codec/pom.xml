@@ -18,8 +18,6 @@
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
-    <!-- The tests take less time than a second JVM needs to warm up. -->
-    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

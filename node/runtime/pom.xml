@@ -17,8 +17,8 @@
   <description>Runs a node with the features on its class path: actor, process, files and builder.</description>
 
   <properties>
-    <!-- Its tests on real nodes mostly wait. -->
-    <test.forks>3</test.forks>
+    <!-- These tests often wait for real nodes. -->
+    <test.concurrency>3</test.concurrency>
   </properties>
 
   <dependencies>

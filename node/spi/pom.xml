@@ -16,11 +16,6 @@
   <name>Kringle node SPI</name>
   <description>The interfaces that a feature or a storage engine implements, and the services that a node offers to features.</description>
 
-  <properties>
-    <!-- The tests take less time than a second JVM needs to warm up. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -19,7 +19,8 @@
   <properties>
     <publish.skip>true</publish.skip>
     <spring.allowed>true</spring.allowed>
-    <test.forks>1</test.forks>
+    <!-- Spring Boot reconfigures the logging of the whole JVM. -->
+    <test.concurrency>1</test.concurrency>
   </properties>
 
   <dependencies>

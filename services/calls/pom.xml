@@ -18,8 +18,6 @@
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
-    <!-- Its tests on real nodes mostly wait. -->
-    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

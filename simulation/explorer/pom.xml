@@ -16,11 +16,6 @@
   <name>Kringle explorer</name>
   <description>The harness of kringle sim: seeded workloads, fault injection and large-ring measurements.</description>
 
-  <properties>
-    <!-- One JVM runs two classes at a time (junit-platform.properties), so the code is compiled only once. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -16,11 +16,6 @@
   <name>Kringle workloads</name>
   <description>The simulated workloads of the features, and their checkers.</description>
 
-  <properties>
-    <!-- One JVM runs two classes at a time (junit-platform.properties), so the code is compiled only once. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -18,8 +18,8 @@
 
   <properties>
     <publish.skip>true</publish.skip>
-    <!-- Processes wait for each other more than they work. -->
-    <test.forks>3</test.forks>
+    <!-- These tests often wait for real nodes. -->
+    <test.concurrency>4</test.concurrency>
   </properties>
 
   <dependencies>

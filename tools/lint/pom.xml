@@ -213,7 +213,7 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <skipMain>${errorprone.skip}</skipMain>
+              <skipMain>${lint.skip}</skipMain>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>
@@ -243,7 +243,7 @@
               <goal>testCompile</goal>
             </goals>
             <configuration>
-              <skip>${errorprone.skip}</skip>
+              <skip>${lint.skip}</skip>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>

@@ -15,8 +15,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The commands that inspect leases and manage pools. */
+@Isolated("it replaces a standard stream")
 class LeaseCommandTest {
   private static final Duration TTL = Duration.ofHours(1);
   private static Kringle node;

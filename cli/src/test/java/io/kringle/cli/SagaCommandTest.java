@@ -12,8 +12,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the commands that inspect and repair sagas. */
+@Isolated("it replaces a standard stream")
 class SagaCommandTest {
   private static String run(Kringle node, int exit, String arguments) {
     StringWriter err = new StringWriter();

@@ -18,9 +18,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real nodes behind one name, in a JVM of their own whose name service is a hosts file. */
 @Tag("long")
+@Isolated("it sets a system property")
 class SeedNameOnSocketsTest {
 
   @Test

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs each sample. Most run in this JVM, which is several times faster than a process. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("long")
+@Isolated("it replaces a standard stream")
 class SamplesTest {
   private final List<Process> running = new ArrayList<>();
 

@@ -24,8 +24,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Checks how the methods of the API, which are found by reflection, treat arrays and strings. */
+@Isolated("it collects garbage")
 class ApiArgumentsTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String UNPAIRED = "a\ud800";

@@ -30,9 +30,11 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** The exception of a handler reaches the log, the task's reason, and a caller in the same JVM. */
+@Isolated("it reads the log")
 final class HandlerFailuresTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String DESCRIPTION =

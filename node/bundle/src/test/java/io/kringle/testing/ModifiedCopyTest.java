@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A modified copy keeps the unknown fields of its own source. */
+@Isolated("it collects garbage")
 final class ModifiedCopyTest {
   private static final String ANN = "{'name':'Ann','meal':'fish','passport':'A'}";
   private static final String BOB = "{'name':'Bob','meal':'fish','passport':'B'}";

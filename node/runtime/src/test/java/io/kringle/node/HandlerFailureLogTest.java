@@ -10,9 +10,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Failing handlers cannot flood the log. */
+@Isolated("it reads the log")
 final class HandlerFailureLogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(HandlerFailureLog.LOGGER);
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -13,9 +13,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What subscriptions cost of the heap, once they have caught up and are idle. */
 @Tag("long")
+@Isolated("it collects garbage")
 final class SubscriptionMemoryTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int TOPICS = 1_000;

@@ -17,9 +17,12 @@ public final class Await {
 
   private Await() {}
 
-  /** Waits for a condition: {@code Await.await().until(…)}. */
+  /**
+   * Waits for a condition: {@code Await.await().until(…)}. It ignores the uncaught exceptions of
+   * other threads, which may belong to concurrent tests.
+   */
   public static ConditionFactory await() {
-    return Awaitility.with().timeout(LIMIT);
+    return Awaitility.with().timeout(LIMIT).dontCatchUncaughtExceptions();
   }
 
   /** Returns the result of a stage, and throws as {@code CompletableFuture.join} does. */

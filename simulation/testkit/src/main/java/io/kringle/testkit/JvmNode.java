@@ -56,19 +56,13 @@ public final class JvmNode implements AutoCloseable {
    *     message quotes the end of its log
    */
   public static JvmNode start(Path log, Duration limit, String mainClass, List<String> arguments) {
-    SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
-    List<String> listing = shared.listing();
-    Process process = launch(log, shared, listing, mainClass, arguments);
+    Process process = launch(log, mainClass, arguments);
     CompletableFuture<Matcher> ready = new CompletableFuture<>();
     Thread reader = new Thread(() -> read(process, ready), "stdout of " + log.getFileName());
     reader.setDaemon(true);
     reader.start();
     try {
-      JvmNode node = new JvmNode(process, ready.get(limit.toMillis(), TimeUnit.MILLISECONDS));
-      if (!listing.isEmpty()) {
-        shared.archive(inherited());
-      }
-      return node;
+      return new JvmNode(process, ready.get(limit.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException silent) {
       process.destroyForcibly();
       throw new IllegalStateException(
@@ -85,39 +79,25 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  /** Starts a process like {@link #start}, but does not wait for it. */
-  public static Process launch(Path log, String mainClass, List<String> arguments) {
-    SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
-    return launch(log, shared, List.of(), mainClass, arguments);
-  }
-
   /** Returns a shell script that starts a JVM like {@link #launch}, and passes its arguments on. */
   public static String script(String mainClass) {
-    SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
-    return command(shared, List.of(), mainClass).stream()
+    return command(mainClass).stream()
         .map(word -> "'" + word.replace("'", "'\\''") + "'")
         .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n"));
   }
 
-  private static List<String> command(
-      SharedClasses shared, List<String> options, String mainClass) {
-    List<String> command = new ArrayList<>();
-    command.add(JAVA);
+  private static List<String> command(String mainClass) {
+    List<String> command = new ArrayList<>(List.of(JAVA));
     command.addAll(inherited());
     command.addAll(FAST_START_OPTIONS);
-    command.addAll(shared.options());
-    command.addAll(options);
+    command.addAll(SharedClasses.options(List.copyOf(command)));
     command.add(mainClass);
     return command;
   }
 
-  private static Process launch(
-      Path log,
-      SharedClasses shared,
-      List<String> options,
-      String mainClass,
-      List<String> arguments) {
-    List<String> command = command(shared, options, mainClass);
+  /** Starts a process like {@link #start}, but does not wait for it. */
+  public static Process launch(Path log, String mainClass, List<String> arguments) {
+    List<String> command = command(mainClass);
     command.addAll(arguments);
     try {
       return new ProcessBuilder(command)
@@ -136,6 +116,8 @@ public final class JvmNode implements AutoCloseable {
             option ->
                 option.startsWith("--")
                     || option.startsWith("-XX:+Use")
+                    || option.equals("-XX:+UnlockDiagnosticVMOptions")
+                    || option.equals("-XX:-BytecodeVerificationRemote")
                     || option.startsWith("-XX:SharedArchiveFile")
                     || option.startsWith("-Xlog")
                     || option.startsWith("-Djava.util.concurrent"))

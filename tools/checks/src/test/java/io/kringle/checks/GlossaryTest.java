@@ -69,10 +69,8 @@ final class GlossaryTest {
   /** All sources, and all documents but the glossary. */
   private static String text() throws IOException {
     StringBuilder text = new StringBuilder();
-    try (Stream<Path> files = Files.walk(Checkout.root())) {
-      for (Path file : files.filter(GlossaryTest::isText).toList()) {
-        text.append(' ').append(normal(Files.readString(file))).append(' ');
-      }
+    for (Path file : Checkout.files().stream().filter(GlossaryTest::isText).toList()) {
+      text.append(' ').append(normal(Files.readString(file))).append(' ');
     }
     return text.toString();
   }

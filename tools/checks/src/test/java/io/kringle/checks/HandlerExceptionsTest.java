@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Whatever describes an exception of the application must first look for an expected error. */
@@ -26,14 +25,13 @@ final class HandlerExceptionsTest {
   void everyHandlerWithACallerPassesOnAServiceException() throws IOException {
     Path root = Checkout.root();
     Set<String> losing = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(each -> isMainSource(root.relativize(each))).toList()) {
-        String source = Files.readString(file);
-        if (source.contains("ApiFailures.reason(")
-            && !source.contains("ServiceErrors.outcome(")
-            && !source.contains("instanceof ServiceException")) {
-          losing.add(file.getFileName().toString().replace(".java", ""));
-        }
+    for (Path file :
+        Checkout.files().stream().filter(each -> isMainSource(root.relativize(each))).toList()) {
+      String source = Files.readString(file);
+      if (source.contains("ApiFailures.reason(")
+          && !source.contains("ServiceErrors.outcome(")
+          && !source.contains("instanceof ServiceException")) {
+        losing.add(file.getFileName().toString().replace(".java", ""));
       }
     }
 

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,13 +143,12 @@ final class InvariantDocsTest {
   /** Returns the source text of every type, by simple name. */
   private static Map<String, String> sources() throws IOException {
     Map<String, String> sources = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(Checkout.root())) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        String source = Files.readString(file);
-        TYPE.matcher(source)
-            .results()
-            .forEach(type -> sources.merge(type.group(1), source, String::concat));
-      }
+    for (Path file :
+        Checkout.files().stream().filter(each -> each.toString().endsWith(".java")).toList()) {
+      String source = Files.readString(file);
+      TYPE.matcher(source)
+          .results()
+          .forEach(type -> sources.merge(type.group(1), source, String::concat));
     }
     return sources;
   }

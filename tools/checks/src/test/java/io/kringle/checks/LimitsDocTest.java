@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -83,11 +82,10 @@ final class LimitsDocTest {
   @BeforeAll
   static void read() throws IOException {
     Path root = Checkout.root();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(each -> isOfALibrary(root.relativize(each))).toList()) {
-        String name = file.getFileName().toString().replace(".java", "");
-        SOURCES.merge(name, Files.readString(file), String::concat);
-      }
+    for (Path file :
+        Checkout.files().stream().filter(each -> isOfALibrary(root.relativize(each))).toList()) {
+      String name = file.getFileName().toString().replace(".java", "");
+      SOURCES.merge(name, Files.readString(file), String::concat);
     }
     for (String line : Files.readAllLines(root.resolve("docs/limits.md"))) {
       String[] cells = line.split(" ?\\| ?", -1);

@@ -65,12 +65,11 @@ final class TroubleshootingDocTest {
   @Test
   void everyFindingIsReportedSomewhere() throws IOException {
     Set<Finding> unused = EnumSet.allOf(Finding.class);
-    try (Stream<Path> files = Files.walk(Checkout.root())) {
-      for (Path file : files.filter(TroubleshootingDocTest::isMainSource).toList()) {
-        USE.matcher(Files.readString(file))
-            .results()
-            .forEach(use -> unused.removeIf(finding -> finding.name().equals(use.group(1))));
-      }
+    for (Path file :
+        Checkout.files().stream().filter(TroubleshootingDocTest::isMainSource).toList()) {
+      USE.matcher(Files.readString(file))
+          .results()
+          .forEach(use -> unused.removeIf(finding -> finding.name().equals(use.group(1))));
     }
     assertThat(unused).isEmpty();
   }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,12 +34,10 @@ final class TypeNamesTest {
   @Test
   void topLevelNamesAndReservedWordsNameOneTypeEach() throws IOException {
     List<Declaration> all = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(Checkout.root())) {
-      for (Path file : files.toList()) {
-        String name = Checkout.root().relativize(file).toString().replace('\\', '/');
-        if (isLibrarySource(name)) {
-          all.addAll(declarations(name, Files.readString(file)));
-        }
+    for (Path file : Checkout.files()) {
+      String name = Checkout.root().relativize(file).toString().replace('\\', '/');
+      if (isLibrarySource(name)) {
+        all.addAll(declarations(name, Files.readString(file)));
       }
     }
 

@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Runs in a JVM of its own, since all nodes of a JVM share their log. */
+@Isolated("it reads the log")
 final class BlockedLogTest {
   @Test
   void aNodeServesStopsAndExitsWhileItsAppenderBlocks() throws IOException, InterruptedException {

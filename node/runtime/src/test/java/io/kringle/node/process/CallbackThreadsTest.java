@@ -12,7 +12,9 @@ import java.lang.ref.WeakReference;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("it collects garbage")
 final class CallbackThreadsTest {
   private final Completer callbacks =
       CallbackThreads.pooled(

@@ -15,11 +15,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** The lines and levels that reach SLF4J. */
+@Isolated("it reads the log")
 final class LifecycleLogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(EventLine.LOGGER);
   private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -10,9 +10,11 @@ import io.kringle.KringleFuture;
 import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** A setup that keeps a node from joining its ring is explained in the log. */
+@Isolated("it reads the log")
 final class SlowSetupTest {
   @Test
   void aSetupThatOutlastsTheStartTimeoutLogsTheWayOut() {

@@ -289,6 +289,7 @@ final class TestNode implements Inbound, AutoCloseable {
 
   static void eventually(Callable<Boolean> condition) {
     Awaitility.with()
+        .dontCatchUncaughtExceptions()
         .timeout(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(3))

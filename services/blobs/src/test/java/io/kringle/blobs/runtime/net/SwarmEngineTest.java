@@ -108,6 +108,7 @@ class SwarmEngineTest {
 
   private static void eventually(Callable<Boolean> condition) {
     Awaitility.with()
+        .dontCatchUncaughtExceptions()
         .timeout(EngineNode.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(3))
