@@ -1,7 +1,6 @@
 package io.kringle.checks.process;
 
 import io.kringle.Kringle;
-import io.kringle.KringleBuilder;
 import io.kringle.KringleQueue;
 import io.kringle.TaskContext;
 import java.io.FileOutputStream;
@@ -28,30 +27,15 @@ public final class WorkingNode {
 
   /** Runs it until the process is asked to end, by the arguments of {@code kringle node}. */
   public static void main(String[] given) throws IOException {
-    KringleBuilder builder = Kringle.builder();
     List<String> arguments = List.of(given);
-    for (int i = 1; i < given.length; i += 2) {
-      String name = given[i].substring(2);
-      builder.set(name, name.equals("seeds") ? List.of(given[i + 1]) : given[i + 1]);
-    }
     String runs = arguments.get(arguments.indexOf("--data") + 1) + ".runs";
     PrintStream lines =
         new PrintStream(new FileOutputStream(runs, true), true, StandardCharsets.UTF_8);
-    Kringle node = builder.startAndWait();
+    Kringle node = ApplicationProcess.builder(given).startAndWait();
     node.tasks()
         .queue(QUEUE, String.class)
         .workAsync((task, run) -> run(task, run, lines), KringleQueue.DEFAULT_CONCURRENCY);
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  node.close();
-                  Runtime.getRuntime().halt(0);
-                }));
-    System.out.printf(
-        "ready id=%s listen=%s http=%s%n",
-        node.id(), node.endpoint(), node.httpEndpoint().orElseThrow());
-    node.ended().toCompletableFuture().join();
+    ApplicationProcess.serve(node);
   }
 
   private static CompletionStage<Optional<?>> run(String task, TaskContext run, PrintStream lines) {
