@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The result of distributing a blob to one node.
+ * The result of distributing a blob (a large immutable file) to one node.
  *
  * @param node the receiving node
  * @param elapsed the time until the node had the whole blob, or failed

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The description of a blob.
+ * Describes a blob, a large immutable file that the ring stores.
  *
  * @param id 64 hexadecimal digits
  * @param length in bytes

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The options of a {@linkplain KringleCache handle of a cache}.
+ * The options with which an application opens a {@link KringleCache}.
  *
  * @param ttl how long an entry stays after this handle has written it, from 1 ms to {@link
  *     #MAX_TTL}

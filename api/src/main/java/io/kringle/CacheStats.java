@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * Counts the calls to one {@linkplain KringleCache handle of a cache}.
+ * Counts the hits, misses and other calls of one {@link KringleCache} object.
  *
  * @param hits reads that found a value, including those of {@code nearHits}
  * @param nearHits reads that the near cache served without a request

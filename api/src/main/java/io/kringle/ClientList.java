@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The clients of a ring, as returned by {@link KringleMembers#clients}.
+ * Lists the nodes that use a ring but store no data; see {@link KringleMembers#clients}.
  *
  * @param clients each client once, ordered by name and then by id
  * @param partial whether clients may be missing, because a member is unreachable, the timeout

@@ -3,8 +3,8 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The result of a {@linkplain KringleStore#commit one-shot transaction}. All its parts describe one
- * moment.
+ * The result of a transaction that {@link KringleStore#commit} has run as a single call. All its
+ * parts describe one moment.
  *
  * @param failed the entries of the keys whose conditions did not hold, in key order; empty if the
  *     transaction was committed

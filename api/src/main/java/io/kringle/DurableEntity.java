@@ -3,8 +3,8 @@ package io.kringle;
 import java.util.Objects;
 
 /**
- * Defines entities whose state survives their node, as a function from state and command to an
- * {@link EntityEffect}.
+ * Defines entities (keyed actors) whose state survives their node, as a function from state and
+ * command to an {@link EntityEffect}.
  *
  * <pre>{@code
  * EntityType<Long, Long> type = EntityType.of("counter", Long.class, Long.class);

@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * The entities of one type. Thread-safe.
+ * Gives access to the entities (actors that are addressed by key) of one type. Thread-safe.
  *
  * @param <C> the commands
  * @param <R> the replies

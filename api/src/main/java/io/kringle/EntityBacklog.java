@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The timers and undelivered messages of a durable entity, at one moment.
+ * The timers and undelivered messages of a durable entity (a persistent actor).
  *
  * @param timers earliest first
  * @param messages those that the entity has sent, oldest first

@@ -1,8 +1,9 @@
 package io.kringle;
 
 /**
- * The code of one type of entity, for {@link KringleEntities#register}: a {@link DurableEntity}, or
- * an {@code ActorEntity} of {@code kringle-entities}. Applications do not implement it.
+ * The code of one type of entity (an actor per key), for {@link KringleEntities#register}: a {@link
+ * DurableEntity}, or an {@code ActorEntity} of {@code kringle-entities}. Applications do not
+ * implement it.
  *
  * @param <C> the commands
  * @param <R> the replies

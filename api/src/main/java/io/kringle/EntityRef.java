@@ -3,8 +3,8 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * Sends commands to one entity, wherever it lives. The first command activates it. Thread-safe and
- * cheap to create.
+ * Sends commands to one entity (an actor that is addressed by key), wherever it lives. The first
+ * command activates it. Thread-safe and cheap to create.
  *
  * <p>An entity handles the commands of one node in the order of the calls, which need not wait for
  * each other. A call fails with

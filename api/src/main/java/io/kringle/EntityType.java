@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Names a type of entity, and the classes of its commands and replies. Callers and hosts share it.
- * Use a sealed interface of records for several commands or replies.
+ * Names a type of entity (an actor per key), and the classes of its commands and replies. Callers
+ * and hosts share it. Use a sealed interface of records for several commands or replies.
  *
  * @param name 1 to {@link #MAX_NAME_BYTES} bytes of UTF-8, without a slash
  * @param <C> the commands

@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * Describes the entities of one type, on all members that responded.
+ * Describes the entities (keyed actors) of one type, on all members that responded.
  *
  * @param name the name of the type
  * @param members the members that host the type; normally all of them

@@ -5,9 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The kind of a line in {@link Health} or {@link RingHealth}. Each line ends with the code of its
- * kind in brackets, such as {@code [node-down]}. The code is stable, and the rest of the line is
- * not. The guide {@code docs/troubleshooting.md} has a section for each code.
+ * The kinds of problems that a health report ({@link Health}, {@link RingHealth}) lists. Each line
+ * ends with the code of its kind in brackets, such as {@code [node-down]}. The code is stable, and
+ * the rest of the line is not. The guide {@code docs/troubleshooting.md} has a section for each
+ * code.
  *
  * <p>Later versions may add constants.
  */

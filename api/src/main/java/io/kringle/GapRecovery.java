@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The result of {@link Kringle#recoverGap}.
+ * The result of {@link Kringle#recoverGap}, which restarts a lost key range without its data.
  *
  * @param range the ids that are or would be declared empty
  * @param absent the members that did not respond, and may have a replica of the range

@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** A handler's membership in a consumer group. See {@link KringleTopics#join}. */
+/** A handler's membership in a topic's consumer group. See {@link KringleTopics#join}. */
 public interface GroupMembership extends Registration {
 
   /**

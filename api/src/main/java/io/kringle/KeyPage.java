@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a scan that reads only keys, with the guarantees of a {@link StorePage}.
+ * One page of keys, without values, from a scan with the guarantees of a {@link StorePage}.
  *
  * @param keys the keys that have a value, in ascending order of their UTF-8 bytes
  * @param next the cursor for the next page; empty on the last page

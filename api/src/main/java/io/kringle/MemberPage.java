@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a {@link MemberList} that lies in a range of ids, with a summary of the whole list.
- * Consecutive pages have each member, arc and gap once. Immutable.
+ * One page of a ring's nodes ({@link MemberList}), with a summary of the whole list. Consecutive
+ * pages have each member, arc and gap once. Immutable.
  */
 public final class MemberPage {
   /** The maximum number of members in a page. */

@@ -3,7 +3,7 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * Options for a {@linkplain KringleStore#nearCache near cache}.
+ * Options for a {@linkplain KringleStore#nearCache near cache}, a local copy of read records.
  *
  * @param prefix the prefix of the keys to cache; empty for all keys. A watch on this prefix keeps
  *     the cache up to date

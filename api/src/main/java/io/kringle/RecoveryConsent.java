@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** Specifies how much data loss the caller of {@link Kringle#recover} accepts. */
+/** Specifies how much data loss a forced recovery ({@link Kringle#recover}) may cause. */
 public enum RecoveryConsent {
   /**
    * Accepts no loss. The arc is not recovered, and the result describes what a recovery would do.

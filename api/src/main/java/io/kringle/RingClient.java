@@ -3,7 +3,8 @@ package io.kringle;
 import java.util.Optional;
 
 /**
- * A {@linkplain KringleBuilder#client client} of the ring.
+ * Describes a {@linkplain KringleBuilder#client client}, a node that uses the ring but stores no
+ * data.
  *
  * <p>A client declares its own name and version. Each has 1 to 64 letters, digits or {@code . _ = :
  * -}, but is not authenticated. The credential is the one that a member has verified.

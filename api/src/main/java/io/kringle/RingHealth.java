@@ -3,8 +3,9 @@ package io.kringle;
 import java.util.List;
 
 /**
- * Answers whether a node may be taken away now. Every feature on every member contributes, and
- * {@code kringle status} prints the result. Each line ends with the code of its {@link Finding}.
+ * The health of the whole ring, which tells whether a node may be stopped safely now. Every feature
+ * on every member contributes, and {@code kringle status} prints the result. Each line ends with
+ * the code of its {@link Finding}.
  *
  * <pre>{@code
  * RingHealth health = node.members().list().await().health();

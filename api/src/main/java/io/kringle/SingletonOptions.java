@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The options of a {@linkplain KringleSingletons singleton}.
+ * The options of a {@linkplain KringleSingletons background job} with a fixed instance count.
  *
  * @param ttl how long a slot stays empty after its node has crashed, {@link KringleLeases#MIN_TTL}
  *     to {@link KringleLeases#MAX_TTL}. An instance must be able to close in a third of this time,

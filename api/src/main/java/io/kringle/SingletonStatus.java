@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes a {@linkplain KringleSingletons singleton} and its instances.
+ * Describes a {@linkplain KringleSingletons background job} and its running instances.
  *
  * @param candidates the number of nodes that are ready to start an instance
  * @param slots the lease of each slot, by index; empty where no instance runs

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A {@link KringleMap} within a {@link Transaction}, whose rules and limits apply. A value that was
- * read keeps the fields that its class does not know, under whichever key it is put, and so does a
- * modified copy of it. An unrelated value inherits nothing from the value that it replaces. If such
- * fields exist and it is unclear which value a new one continues, {@code put} fails the transaction
- * with {@code INVALID}; {@link #update} is never unclear.
+ * A view of a {@link KringleMap} that reads and writes within a {@link Transaction}, whose rules
+ * and limits apply. A value that was read keeps the fields that its class does not know, under
+ * whichever key it is put, and so does a modified copy of it. An unrelated value inherits nothing
+ * from the value that it replaces. If such fields exist and it is unclear which value a new one
+ * continues, {@code put} fails the transaction with {@code INVALID}; {@link #update} is never
+ * unclear.
  *
  * @param <V> the type of the values
  */

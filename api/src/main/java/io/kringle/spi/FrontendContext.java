@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The node, its settings and the shared objects that all its front ends use. Thread-safe. */
+/** Gives a node's servers, such as the HTTP gateway, the node and its settings. Thread-safe. */
 public final class FrontendContext {
   private final Kringle node;
   private final Optional<Path> data;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Moves any member of the ring to another id, one member at a time. The command {@code rebalance}
- * is built on it, and adds the plan. Obtain it with {@code node.feature(MoveService.class)}, on a
- * member. Thread-safe.
+ * Changes the id of any node of the ring, one node at a time, to balance the data. The command
+ * {@code rebalance} is built on it, and adds the plan. Obtain it with {@code
+ * node.feature(MoveService.class)}, on a member. Thread-safe.
  *
  * <p>The member hands over its arcs, restarts within its process, and joins with the new id. It
  * needs nothing more from the caller. Ids have 40 hexadecimal digits. A call fails with {@code

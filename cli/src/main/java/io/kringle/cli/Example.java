@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** An example in the help. {@code examples.txt} has each as a comment and a command line. */
+/**
+ * A sample command line with its explanation, which {@code --help} shows. {@code examples.txt} has
+ * each as a comment and a command line.
+ */
 record Example(String purpose, String commandLine) {
   private static final int MAX_PER_COMMAND = 3;
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Combines operations that report to callbacks. Call it within a step. */
+/** Combines several callback-based operations into one. Call it within a step. */
 public final class Callbacks {
   private Callbacks() {}
 

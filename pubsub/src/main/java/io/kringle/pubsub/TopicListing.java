@@ -4,7 +4,7 @@ import io.kringle.KringleFuture;
 import io.kringle.TopicPage;
 import java.util.function.Predicate;
 
-/** Lists topics on behalf of a token, for the HTTP gateway. Thread-safe. */
+/** Lists the topics that an access token may see, for the HTTP gateway. Thread-safe. */
 public interface TopicListing {
   /**
    * As {@link io.kringle.KringleTopics#list}, in a ring that has only the visible topics.

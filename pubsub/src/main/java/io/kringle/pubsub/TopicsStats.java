@@ -1,7 +1,7 @@
 package io.kringle.pubsub;
 
 /**
- * A node's current part in the multicast trees.
+ * Statistics of a node's current part in the multicast trees of topics.
  *
  * @param topics topics that the node takes part in
  * @param children children across all topics

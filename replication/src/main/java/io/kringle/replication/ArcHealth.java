@@ -3,7 +3,7 @@ package io.kringle.replication;
 import java.util.List;
 
 /**
- * The health of the Raft group that replicates an arc, as one of its nodes sees it.
+ * The health of the Raft group that replicates a key range (arc), as one of its nodes sees it.
  *
  * @param state whether the records are available
  * @param problems descriptions of the problems, with abbreviated node ids

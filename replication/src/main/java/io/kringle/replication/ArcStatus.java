@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of one replica of an arc.
+ * The status of one replica of a key range (arc).
  *
  * @param number identifies the arc; after a split it stays with the first half
  * @param arc the range of ids

@@ -3,11 +3,11 @@ package io.kringle.replication;
 import io.kringle.ring.Id;
 
 /**
- * A namespace of replicated collections, such as task queues. The kind is the last byte of a
- * collection's id, so collections of different kinds never share an id, whatever their names. The
- * id is part of every request, log entry and stored item, so all of these identify their kind. The
- * number also decides how the items are treated, so a node that lacks the feature treats them
- * alike.
+ * Identifies the feature, such as task queues, that a replicated sorted map (collection) belongs
+ * to. The kind is the last byte of a collection's id, so collections of different kinds never share
+ * an id, whatever their names. The id is part of every request, log entry and stored item, so all
+ * of these identify their kind. The number also decides how the items are treated, so a node that
+ * lacks the feature treats them alike.
  *
  * @param number 0 to 255; persisted, so a kind keeps its number for good. Kringle's own numbers are
  *     below 128

@@ -1,7 +1,7 @@
 package io.kringle.replication;
 
 /**
- * Identifies a command to a collection across its attempts.
+ * Identifies a command to a replicated service across its retries, so that it runs once.
  *
  * @param session drawn at random; it has one command in flight at a time
  * @param sequence rises with each command of the session

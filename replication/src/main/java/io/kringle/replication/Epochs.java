@@ -3,8 +3,8 @@ package io.kringle.replication;
 import io.kringle.common.Ranges;
 
 /**
- * The highest record version that an arc is known to have reached, and the number of its
- * recoveries, from which fencing tokens derive.
+ * Keeps the record versions and fencing tokens of a key range rising across forced recoveries: the
+ * highest version that it is known to have reached, and its number of recoveries.
  *
  * @param version a record version
  * @param recoveries a number of recoveries, which determines the epoch of fencing tokens

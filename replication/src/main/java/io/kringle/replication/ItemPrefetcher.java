@@ -1,8 +1,8 @@
 package io.kringle.replication;
 
 /**
- * Names the items of a collection that a request will read, so that they are loaded from disk in
- * advance. That is cheaper than to read them.
+ * Names the stored items that a request to a replicated service will read, so that they are loaded
+ * from disk in advance. That is cheaper than to read them.
  */
 @FunctionalInterface
 public interface ItemPrefetcher {

@@ -1,7 +1,7 @@
 package io.kringle.replication;
 
 /**
- * Identifies a period of leadership by the arc's number and its Raft term.
+ * Identifies a period of Raft leadership by the number of the key range and the term.
  *
  * @param recoveries how often the arc was recovered; each recovery may have lost committed changes.
  *     A restore from a backup counts as more recoveries than the original ring has had

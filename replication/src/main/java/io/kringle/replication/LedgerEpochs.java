@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The points at which a ledger may have lost its newest items, and has used their numbers again.
+ * The points at which an append-only log may have lost its newest items and reused their numbers.
  * Each forced recovery and each restore starts an <i>epoch</i>, whose number is higher than all
  * before. A position in a ledger is therefore an item number together with the epoch in which it
  * was read, as with the leader epochs of Kafka (KIP-101).

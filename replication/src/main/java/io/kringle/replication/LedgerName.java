@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The name of a ledger. Requests carry the name and not the id, so that a member can check what a
- * client may do with the ledger.
+ * The name of a ledger (a replicated append-only log). Requests carry the name and not the id, so
+ * that a member can check what a client may do with the ledger.
  *
  * @param parts 1 to 4 texts of at most 1 024 bytes each, which may be empty
  */

@@ -4,7 +4,10 @@ import io.kringle.common.Result;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Gives the operator access to suspended {@link ItemCollections}. Call it within a step. */
+/**
+ * Lets an operator list and delete the {@link ItemCollections} whose feature code has failed. Call
+ * it within a step.
+ */
 public interface SuspendedCollections {
   /** Returns the collections that this node leads and that have failed recently. */
   List<Suspension> list();

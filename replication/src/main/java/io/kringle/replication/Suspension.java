@@ -3,7 +3,7 @@ package io.kringle.replication;
 import io.kringle.ring.Id;
 
 /**
- * A collection whose handler has failed at this node, its leader.
+ * Describes a feature's data (a collection) that rejects requests because its code has failed.
  *
  * @param state whether the collection serves requests
  * @param message names the collection, the cause and the remedy, in one line

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An arc that currently has no established leader with a majority, as one replica sees it. Its
+ * A key range (arc) that has no established leader with a majority, as one replica sees it. Its
  * records can be neither read nor written.
  *
  * @param number identifies the arc

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Decides which connections with members a node opens, accepts and closes. The connections are a
- * cache with a limited rate of replacement. The real transport and the simulator share this class.
- * Times are nanoseconds of one monotonic clock. Not thread-safe.
+ * Decides which connections to other nodes of the ring a node opens, accepts and closes. The
+ * connections are a cache with a limited rate of replacement. The real transport and the simulator
+ * share this class. Times are nanoseconds of one monotonic clock. Not thread-safe.
  *
  * <p>A connection is <em>optional</em> if its messages can be relayed instead. Only optional
  * connections are ever withheld or declined. Any other displaces the least recently used one.

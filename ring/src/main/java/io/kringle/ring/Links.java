@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Shows a protocol the connections of its node, and takes addresses at which peers may be found.
- * The default methods describe a network without connections, in which every message is secure.
+ * Tells a protocol which peers its node is connected to, and takes addresses of peers to try. The
+ * default methods describe a network without connections, in which every message is secure.
  */
 public interface Links {
   /** The links of a simulated node. */

@@ -9,7 +9,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The condition under which a node accepts one message from a client. It has two kinds of parts:
+ * The permission or other condition under which a node accepts a message from a client node. It has
+ * two kinds of parts:
  *
  * <ul>
  *   <li>a permission of the client's token. Its lack is a failure of the kind {@code

@@ -3,7 +3,7 @@ package io.kringle.routing;
 import java.time.Duration;
 
 /**
- * The timeouts of a request.
+ * The timeouts of a request to another node.
  *
  * @param timeout the total time for all attempts; positive
  * @param tryTimeout the time until the request is resent with the same request id; positive

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** The routing of features, whose callbacks are {@linkplain World#guard guarded}. */
+/** Wraps routing to {@linkplain World#guard contain} the exceptions of features' callbacks. */
 public record GuardedRouting(World world, Routing routing) implements Routing {
   @Override
   public void ask(Id key, Message request, AskOptions options, Consumer<Result<Message>> done) {

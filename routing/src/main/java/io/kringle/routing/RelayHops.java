@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Keeps each relayed message until the next member acknowledges it, and otherwise returns it for
+ * Keeps each relayed message until the next node acknowledges it, and otherwise returns it for
  * another route.
  *
  * <p>Invariants: each hop has a deadline; together they have at most {@value #MAX_BYTES} bytes.

@@ -3,7 +3,7 @@ package io.kringle.routing;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
-/** Receives what other members report in place of a connection. Called within a step. */
+/** Receives the messages and failures that other nodes relay. Called within a step. */
 public interface RelayListener {
   /** Handles a message of a member that other members have relayed. */
   void received(Peer origin, Message message);

@@ -14,7 +14,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The world of the layers above the ring, whose messages pass through the {@link MessageRelay}. */
+/** Lets protocols send to any node, by passing their messages through the {@link MessageRelay}. */
 final class RelayingWorld implements World {
   private final World world;
   private final BiPredicate<Peer, Message> sender;

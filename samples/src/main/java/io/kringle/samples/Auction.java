@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A durable entity for each lot of an auction. At its deadline, the lot goes into the {@link
- * ShoppingCart} of the highest bidder. {@link AuctionDemo} runs it.
+ * A sample durable entity (a persistent actor) for each lot of an auction. At its deadline, the lot
+ * goes into the {@link ShoppingCart} of the highest bidder. {@link AuctionDemo} runs it.
  */
 public final class Auction {
   /** The key is the name of the lot. */

@@ -2,7 +2,7 @@ package io.kringle.samples;
 
 import io.kringle.Kringle;
 
-/** Counts its own runs in a ring, from a client that stores nothing. */
+/** A sample that connects to a ring as a client, and counts its own runs in the store. */
 public final class HelloClient {
   private HelloClient() {}
 

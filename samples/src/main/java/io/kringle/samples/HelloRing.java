@@ -7,7 +7,7 @@ import io.kringle.Update;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Shows the store, a topic and a service on a ring of one node. */
+/** A sample that shows the store, a topic and a service on a ring of one node. */
 public final class HelloRing {
   private HelloRing() {}
 

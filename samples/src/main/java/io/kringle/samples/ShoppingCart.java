@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A durable entity for each customer's shopping cart. */
+/** A sample durable entity (a persistent actor) for each customer's shopping cart. */
 public final class ShoppingCart {
   /** The name, the commands and the reply, which callers need. */
   public static final EntityType<Command, Cart> TYPE =

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Moves money between accounts, and registers users with unique e-mail addresses. */
+/** A sample of transactions that moves money, and registers unique e-mail addresses. */
 public final class Transfers {
   private Transfers() {}
 

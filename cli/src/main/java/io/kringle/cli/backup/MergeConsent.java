@@ -10,7 +10,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 
-/** Warns before a merge, and asks for the confirmation without which a node refuses it. */
+/** Asks the user to confirm that a backup is to be merged into a ring that is in use. */
 final class MergeConsent {
   private MergeConsent() {}
 

@@ -11,8 +11,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The credential of a command: its token, or the signature of the ring key once the ring can no
- * longer tell whether that token is valid. Thread-safe.
+ * Supplies the credential for a command's HTTP requests: its access token, or a signature by the
+ * ring's CA key once the ring can no longer verify that token. Thread-safe.
  */
 final class Bearer {
   private final Optional<String> token;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a command talks to, the authority that verifies them, and the token for them.
+ * The nodes that a command talks to, their certificate authority, and the access token.
  *
  * <p>Options take precedence. The rest comes either from a {@link Profile} or from variables, never
  * from both, and the token of a profile goes only to the nodes of that profile. So a setting that

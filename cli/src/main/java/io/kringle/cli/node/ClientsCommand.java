@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists the clients of a ring, and summarizes them for {@link StatusCommand}. */
+/** Lists the nodes that use a ring without storing data, also for {@link StatusCommand}. */
 @Command(name = "clients", description = "List the clients, with their names, versions and tokens.")
 public final class ClientsCommand implements Runnable {
   /** The maximum number of rows in a summary. */

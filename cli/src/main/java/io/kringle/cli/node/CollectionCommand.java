@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Groups the commands for suspended collections. */
+/** Groups the commands for a feature's data that is suspended because its code has failed. */
 @Command(name = "collection", description = "Delete a collection that is suspended after a fault.")
 public final class CollectionCommand {
   @Command(

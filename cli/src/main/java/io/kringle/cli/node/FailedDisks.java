@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the nodes of a client whether their disks have stalled or failed. Such a node may be dead to
- * its ring, but its HTTP gateway has other threads and still responds.
+ * Asks the nodes that a command talks to whether their disks have stalled or failed. Such a node
+ * may be dead to its ring, but its HTTP gateway has other threads and still responds.
  */
 final class FailedDisks {
   /**

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Points to the sections of the guide that came with this installation. */
+/** Points the user to the section of the installed troubleshooting guide for a problem. */
 final class TroubleshootingGuide {
   private static final String NAME = "docs/troubleshooting.md";
 

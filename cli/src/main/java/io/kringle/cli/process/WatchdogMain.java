@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The process of a {@link Watchdog}. It reads lines of the form {@code MARKER VERB NUMBER}, and
- * exits when its input has ended and all programs are stopped.
+ * The entry point of the {@link Watchdog} process, which stops the programs of a dead CLI. It reads
+ * lines of the form {@code MARKER VERB NUMBER}, and exits when its input has ended and all programs
+ * are stopped.
  */
 final class WatchdogMain {
   static final String KILL_AT = "kill-at";

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Chooses the id in the first certificate of a member, so that the shares stay even. */
+/** Chooses the id in a new node's certificate, so that all nodes own equally many keys. */
 final class IdOptions {
   private static final Pattern ID = Pattern.compile("\\b\\p{XDigit}{40}\\b");
   private static final int MAX_FOUNDERS = 10_000;

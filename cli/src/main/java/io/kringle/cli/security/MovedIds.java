@@ -6,8 +6,8 @@ import java.util.Collection;
 import picocli.CommandLine.Mixin;
 
 /**
- * Records the ids of moved members in the list next to the ring key, if there is one, so that new
- * members get the right gaps. The ring key itself is not read.
+ * Records the new ids of rebalanced nodes in the list next to the ring's CA key, if there is one,
+ * so that later nodes get ids in the right gaps. The ring key itself is not read.
  */
 public final class MovedIds {
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Redeems an invitation for a node certificate. */
+/** Exchanges an invitation code for the TLS certificate with which a new node joins the ring. */
 @Command(
     name = "accept",
     description = "Get a node certificate with an invitation from 'ring-key invite'.")

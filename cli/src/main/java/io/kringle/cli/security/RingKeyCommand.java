@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Manages the ring key, which signs the certificates of nodes. */
+/** Manages the ring key, the certificate authority that signs the certificates of nodes. */
 @Command(
     name = "ring-key",
     description = {

@@ -26,9 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/**
- * Reads and writes the ring key file, and the lists of issued and revoked certificates next to it.
- */
+/** Reads and writes the ring's CA key file, and its lists of issued and revoked certificates. */
 final class RingKeyFile {
   private static final int HEXADECIMAL = 16;
   private static final String TAB = "\t";

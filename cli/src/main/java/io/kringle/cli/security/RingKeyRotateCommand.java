@@ -13,8 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * Replaces the ring key in two rounds. The old key certifies the new one, so whoever trusts only
- * the old key accepts the new certificates, and the nodes may get their files in any order.
+ * Replaces the key of the ring's certificate authority, in two rounds. The old key certifies the
+ * new one, so whoever trusts only the old key accepts the new certificates, and the nodes may get
+ * their files in any order.
  *
  * <p>Invariant: no node stops trusting the old key before all use a certificate of the new one. The
  * command can be repeated after a failure at any point.

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists and manages queues. */
+/** Lists and manages task queues. */
 @Command(
     name = "queue",
     description = "List and manage task queues.",

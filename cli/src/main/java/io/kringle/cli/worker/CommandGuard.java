@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the commands of a worker from running beside their retries. One {@link Watchdog} stops all
- * of them if the worker is killed, and each at its timeout if the worker is suspended. Thread-safe.
+ * Stops a worker's external programs in time, so that none still runs when it is retried. One
+ * {@link Watchdog} stops all of them if the worker is killed, and each at its timeout if the worker
+ * is suspended. Thread-safe.
  */
 final class CommandGuard implements AutoCloseable {
   /** Short, because the node notices a killed worker at once, and retries its work. */

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Tells for which token a node's gateway is changing a resource, so that the resource's leader can
- * charge that token. The name of the resource is the link, because a call passes through several
- * threads and batches before it is sent. If two tokens change one resource at the same time, the
- * later one is charged for both.
+ * Remembers which HTTP caller's access token is changing a resource, so that the node that stores
+ * the resource can count it against that token's quota. The name of the resource is the link,
+ * because a call passes through several threads and batches before it is sent. If two tokens change
+ * one resource at the same time, the later one is charged for both.
  *
  * <p>Holds one entry for each resource of a request in progress. Thread-safe.
  */

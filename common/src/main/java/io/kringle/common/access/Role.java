@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A group of operations that a token may permit. */
+/** A group of operations that an access token may permit. */
 public enum Role {
   /** Reads records, messages and the status of tasks. */
   READ,

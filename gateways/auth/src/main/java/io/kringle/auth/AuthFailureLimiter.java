@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Throttles addresses that present many invalid tokens. Nobody guesses 32 random bytes; the limit
- * protects the ring from lookups and the log from noise. Thread-safe.
+ * Throttles network addresses that present many invalid access tokens. Nobody guesses 32 random
+ * bytes; the limit protects the ring from lookups and the log from noise. Thread-safe.
  */
 final class AuthFailureLimiter {
   /** After this many failures in a window, the address must wait until the window ends. */

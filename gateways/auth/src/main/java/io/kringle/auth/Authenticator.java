@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Verifies the tokens that callers present. Thread-safe. */
+/** Verifies the access tokens that callers present. Thread-safe. */
 public final class Authenticator {
   private final Supplier<TokenSource> tokens;
   private final Optional<IssuedToken> local;

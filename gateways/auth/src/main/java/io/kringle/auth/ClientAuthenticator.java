@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Authenticates the clients that connect to a node, and keeps checking their tokens. Thread-safe.
+ * Authenticates the client nodes that connect to a node, and rechecks their access tokens.
+ * Thread-safe.
  *
  * <p>Invariant: a token is <em>in use</em> from its acceptance until the ring says that it is gone,
  * it expires, or no connection has needed it for {@link #KEPT}. A failed lookup changes nothing, so

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The tokens that were made before their ring existed. Each founding node has their hashes in a
- * file, and stores them once it has joined. From then on they are ordinary tokens. Thread-safe.
+ * The access tokens that are created with a ring's configuration, before the ring runs. Each
+ * founding node has their hashes in a file, and stores them once it has joined. From then on they
+ * are ordinary tokens. Thread-safe.
  *
  * <p>A revoked token does not return, even if a node starts late or from a copy of its first
  * directory: the node writes only absent records, and {@link Tokens#revoke} leaves a record.

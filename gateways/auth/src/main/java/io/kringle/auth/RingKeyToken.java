@@ -20,10 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An admin token that the holder of the ring key signs for a request. A node verifies it without
- * the ring, so it works while the stored tokens are unavailable or lost, and no node needs a copy
- * of a token that may have been revoked. It gives nothing away, since the ring key can admit a
- * member.
+ * An admin access token that is signed for one request with the key of the ring's CA. A node
+ * verifies it without the ring, so it works while the stored tokens are unavailable or lost, and no
+ * node needs a copy of a token that may have been revoked. It gives nothing away, since the ring
+ * key can admit a member.
  */
 public final class RingKeyToken {
   static final String ID = "ring-key";

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Caches token lookups, including misses. An entry ages from the start of its lookup, so a revoked
- * token works for at most {@link #TTL}. Thread-safe.
+ * Caches the results of looking up access tokens, including misses. An entry ages from the start of
+ * its lookup, so a revoked token works for at most {@link #TTL}. Thread-safe.
  */
 final class TokenCache {
   static final Duration TTL = Duration.ofSeconds(3);

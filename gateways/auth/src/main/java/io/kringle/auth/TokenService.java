@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Has a member verify a {@link Claim}, so that a client need not read stored tokens. A node
+ * Lets a node that may not read stored access tokens have another verify a {@link Claim}. A node
  * provides it through {@code Kringle.feature}. Thread-safe.
  */
 public interface TokenService {

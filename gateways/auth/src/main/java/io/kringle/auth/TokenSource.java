@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Looks up the tokens of the ring through a cache. A failed lookup fails its future. */
+/** Looks up the ring's stored access tokens through a cache. A failed lookup fails its future. */
 interface TokenSource {
   /** Returns the token, if the claim is true. */
   CompletableFuture<Optional<IssuedToken>> verify(Claim claim);

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 
 /**
- * Creates, lists and revokes the tokens of a ring. Each token is a record under a reserved key, so
- * it is replicated and expires like any other record. Thread-safe.
+ * Creates, lists and revokes the access tokens of a ring. Each token is a record under a reserved
+ * key, so it is replicated and expires like any other record. Thread-safe.
  */
 public final class Tokens {
   static final String KEY_PREFIX = Names.INTERNAL + "tokens/";

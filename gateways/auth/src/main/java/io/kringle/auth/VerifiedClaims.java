@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Caches what members have said about claims. It never sees a stored hash. Thread-safe. */
+/** Caches other nodes' verdicts on access tokens. It never sees a stored hash. Thread-safe. */
 final class VerifiedClaims implements TokenSource {
   private final TokenCache cache;
 

@@ -5,7 +5,7 @@ import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.Request;
 import java.util.Optional;
 
-/** One request for a bucket. It may be evaluated many times, and one of the results counts. */
+/** One rate-limiting request. It may be evaluated many times, and one of the results counts. */
 final class BucketRequest<T> {
   private final Request<T> request;
   private volatile Optional<CommandResult<T>> result = Optional.empty();

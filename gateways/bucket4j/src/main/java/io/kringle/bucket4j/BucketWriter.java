@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Executes a batch of requests in one update of a bucket's record. The store's updates, unlike
- * plain conditional writes, let the nodes that contend for a key take turns.
+ * Executes a batch of rate-limiting requests in one update of a token bucket's record. The store's
+ * updates, unlike plain conditional writes, let the nodes that contend for a key take turns.
  *
  * <p>Each write leaves a receipt in the record. If the outcome of a write is unknown, another
  * update looks for the receipt, and executes the requests again only if it is missing. Should the

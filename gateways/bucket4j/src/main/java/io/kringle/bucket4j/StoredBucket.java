@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The value of a bucket's record: a format number, a count, that many receipts, and the state.
+ * The stored form of a token bucket: a format number, a count, that many ids of recent writes, and
+ * the state.
  *
  * @param receipts the latest write of each of the latest writers, newest first
  * @param state the bucket in Bucket4j's own encoding; empty if the record has no value

@@ -5,7 +5,7 @@ import io.kringle.http.stream.QueuedEvent;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The state of one browser at its node, which lasts as long as its event stream. Thread-safe. */
+/** The state of one browser that is connected to this node for WebRTC signalling. Thread-safe. */
 final class BrowserSession {
   final String secret = SessionAddress.randomText();
   final String challenge = SessionAddress.randomText();

@@ -5,7 +5,7 @@ import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import java.util.Map;
 
-/** Passes signals to the event stream of a browser, in the order of each sender. Thread-safe. */
+/** Passes WebRTC signalling messages to a browser, in the order of each sender. Thread-safe. */
 final class SignalInbox {
   private static final int MAX_SENDERS = 256;
 

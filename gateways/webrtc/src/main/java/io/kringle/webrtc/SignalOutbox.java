@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the signals that one browser sends, and delivers those to the same peer one at a time. A
- * slow peer does not delay signals to others. Thread-safe.
+ * Limits the WebRTC signalling messages that one browser sends, and delivers those to the same peer
+ * one at a time. A slow peer does not delay signals to others. Thread-safe.
  */
 final class SignalOutbox {
   static final int MAX_PENDING = 32;

@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Registers the browsers of one node, and exchanges their signals with other nodes. Thread-safe.
+ * Relays WebRTC offers, answers and ICE candidates between browsers on any nodes. Thread-safe.
  *
  * <p>Each signal is addressed by a fresh read of the {@link SessionDirectory}, so a superseded
  * session receives no later signal, even if its node has not heard of its successor.

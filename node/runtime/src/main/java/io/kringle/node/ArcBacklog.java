@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Queues the changes of a node's key range (arc) for a slow listener. The pending changes are
- * merged into at most one loss and one gain. An empty arc means that the node is not in the ring.
+ * Queues the changes of the key range that a node owns, for a slow listener. The pending changes
+ * are merged into at most one loss and one gain. An empty arc means that the node is not in the
+ * ring.
  *
  * <p>Invariant: {@code kept} holds the ids that the node has owned without interruption since
  * {@code reported}. It is a single range, because every arc of a node contains the node's id and is

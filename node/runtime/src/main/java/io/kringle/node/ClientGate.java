@@ -22,9 +22,9 @@ import io.kringle.routing.messages.RoutingMessage.Reply;
 import java.util.Optional;
 
 /**
- * Rejects every message from a client that does not meet its {@link Requirement}, before any layer
- * sees it. Messages inside other messages are checked too. Only the first node checks a routed
- * message, since the others receive it from a member.
+ * Authorizes each message from a client node by its {@link Requirement}, before any protocol sees
+ * it. Messages inside other messages are checked too. Only the first node checks a routed message,
+ * since the others receive it from a member.
  */
 final class ClientGate {
   private static final Schema SCHEMA = Schemas.all();

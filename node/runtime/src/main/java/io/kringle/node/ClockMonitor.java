@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Compares the node's {@link SteadyClock} with those of the nearest members, and makes their median
- * the node's {@link TimeOfDay}. Nodes never exchange agreed times, so an error cannot circulate. A
- * member compares once a minute. Members and clients also compare every second while their system
- * clock is off.
+ * Compares the node's wall clock ({@link SteadyClock}) with those of its neighbours, and makes
+ * their median the node's {@link TimeOfDay}. Nodes never exchange agreed times, so an error cannot
+ * circulate. A member compares once a minute. Members and clients also compare every second while
+ * their system clock is off.
  */
 final class ClockMonitor implements RingListener {
   private static final Duration TICK = Duration.ofSeconds(1);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves the listings that may reuse a {@linkplain RecentListing recent result}. Used in steps of
- * the node.
+ * Lists a ring's nodes and resources, and may reuse a {@linkplain RecentListing recent result}.
+ * Used in steps of the node.
  *
  * <p>Invariant: a first page is never reused, because operators stop nodes on its verdict.
  */

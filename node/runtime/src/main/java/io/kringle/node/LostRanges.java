@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Surveys the whole ring for partial reads and for the recovery of gaps. Used in steps of the node.
+ * Finds the unavailable key ranges of the ring, for reads that skip them and for recovery. Used in
+ * steps of the node.
  */
 final class LostRanges {
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(5).toNanos();

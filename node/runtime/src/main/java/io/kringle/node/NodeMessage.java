@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Messages between nodes that belong to no protocol layer. */
+/** Messages by which nodes inspect and manage each other, such as requests for a description. */
 sealed interface NodeMessage extends Message {
   /** The maximum length of a list of neighbours: the size of the largest leaf set. */
   int MAX_PEERS = 64;

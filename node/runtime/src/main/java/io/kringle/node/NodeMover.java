@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Sends requests to move to other members, and serves their requests in steps of this node. */
+/** Asks other nodes to change their id for a rebalancing, and serves their requests. */
 final class NodeMover implements MoveService, FeatureRuntime {
 
   private final LiveNode local;

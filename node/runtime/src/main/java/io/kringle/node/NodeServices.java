@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * The features and front ends that serve the application, and the steps that stop them. No step
+ * Holds the features (store, topics, ...) and gateways of a node, and stops them in order. No step
  * fails, because {@link Kringle#close} waits for the last one. Thread-safe.
  */
 final class NodeServices {

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * A watch whose resets apply to all keys. The store resets one arc at a time, but an HTTP client
- * cannot tell which keys an arc has. So a reset replaces the store's watch with a new one, which
- * sends all records again. Thread-safe.
+ * Watches keys for an HTTP client, and starts again from all current values if changes are lost.
+ * The store resets one arc at a time, but an HTTP client cannot tell which keys an arc has. So a
+ * reset replaces the store's watch with a new one, which sends all records again. Thread-safe.
  */
 final class RestartingWatch {
   /** Takes changes; the result completes when the listener is ready for the next ones. */

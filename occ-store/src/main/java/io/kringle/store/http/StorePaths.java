@@ -1,6 +1,6 @@
 package io.kringle.store.http;
 
-/** The path templates of the routes of the store, which the command line uses too. */
+/** The URL paths of the store's HTTP API, which the command line uses too. */
 public final class StorePaths {
   public static final String RECORDS = "/v1/kv";
   public static final String RECORD = RECORDS + "/{key...:KEY}";

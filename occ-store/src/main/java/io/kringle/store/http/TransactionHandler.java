@@ -34,8 +34,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 
 /**
- * Handles a one-shot transaction ({@code /v1/transactions}). Requests and responses give a key
- * without a value the version 0, whether or not it has a tombstone.
+ * Handles a transaction that is sent as one HTTP request ({@code /v1/transactions}). Requests and
+ * responses give a key without a value the version 0, whether or not it has a tombstone.
  *
  * <p>A get must not repeat another one. So the response holds each value of the transaction at most
  * once, and the limits of {@link KringleStore#commit} bound its size before anything is written.

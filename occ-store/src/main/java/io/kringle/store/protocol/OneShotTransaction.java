@@ -26,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The body of a transaction that is given as conditions, writes and reads. It reads the keys of the
- * conditions, so the failed ones are those of one moment.
+ * A transaction that is given as data (conditions, writes and reads) instead of a function. It
+ * reads the keys of the conditions, so the failed ones are those of one moment.
  */
 public final class OneShotTransaction implements TransactionBody<Map<String, Entry>> {
   private final Map<String, WriteCondition> conditions;

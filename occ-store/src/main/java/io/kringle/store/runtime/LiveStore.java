@@ -58,7 +58,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Implements {@link KringleStore} by passing each call to the store layer.
+ * Implements {@link KringleStore} by passing each call to the node's event loop.
  *
  * @param values selects a stack's store, or a cache in front of it
  * @param handlers runs watch listeners and the consumers of {@link #forEach}

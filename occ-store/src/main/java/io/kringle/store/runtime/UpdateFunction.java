@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the application's function for one update, and translates its exceptions.
+ * Runs the application's function for one read-modify-write, and translates its exceptions.
  *
  * @param details receives the exception if the function throws
  * @param isCancelled once set, the function does not begin again

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.http;
 
-/** The path templates of the routes of topics, which the command line uses too. */
+/** The URL paths of the HTTP API of topics, which the command line uses too. */
 public final class TopicPaths {
   public static final String TOPICS = "/v1/topics";
   public static final String TOPIC = TOPICS + "/{topic:TOPIC}";

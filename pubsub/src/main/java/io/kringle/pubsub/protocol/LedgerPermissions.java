@@ -17,8 +17,9 @@ import io.kringle.ring.Schema;
 import java.util.List;
 
 /**
- * Declares what a client needs for the ledgers of a topic. Each is known by the form of its name:
- * the messages, their chunks, and the offsets of a durable subscription or of a group.
+ * Declares which permissions a client needs for the replicated logs that store a topic. Each is
+ * known by the form of its name: the messages, their chunks, and the offsets of a durable
+ * subscription or of a group.
  */
 final class LedgerPermissions {
   private enum Kind {

@@ -22,8 +22,8 @@ import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 
 /**
- * Declares what a client needs for the messages of topics and broadcasts. A client is a leaf of a
- * tree, so it sends nothing that a parent or a dispatcher sends.
+ * Declares which permissions a client needs for the messages of topics and broadcasts. A client is
+ * a leaf of a tree, so it sends nothing that a parent or a dispatcher sends.
  */
 public final class TopicPermissions {
   private TopicPermissions() {}

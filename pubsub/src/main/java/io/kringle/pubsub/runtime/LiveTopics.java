@@ -43,7 +43,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Implements {@link KringleTopics} by passing each call to the topics layer. */
+/** Implements {@link KringleTopics} by passing each call to the node's event loop. */
 record LiveTopics(
     CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
     implements KringleTopics, TopicListing {

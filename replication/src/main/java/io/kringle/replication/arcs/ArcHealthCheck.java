@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Computes the health and status of a replica group, from this node's point of view. */
+/** Computes the health and status of a key range's Raft group, from this node's point of view. */
 public final class ArcHealthCheck {
   /** A smaller lag, in entries, is not reported. */
   private static final long NOTABLE_LAG = 1_000;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks how long an arc has had no established leader with a majority. An idle arc has no
- * heartbeats, so this relies on the ring ({@link MemberLiveness}), and periodically probes the
- * members that the ring does not monitor.
+ * Tracks how long a key range (arc) has had no established Raft leader with a majority. An idle arc
+ * has no heartbeats, so this relies on the ring ({@link MemberLiveness}), and periodically probes
+ * the members that the ring does not monitor.
  *
  * <p>It only observes: nothing in the protocol depends on it.
  */

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Asks other nodes who belongs to an arc's Raft group, after a message from an apparent outsider. A
- * reply counts if it is confirmed
+ * Asks other nodes who belongs to a Raft group, after a message from an apparent outsider. A reply
+ * counts if it is confirmed
  *
  * <ul>
  *   <li>by a majority of the voters that it names, including one that this node already knew; or

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Interprets one node's answer to the question of who belongs to an arc's Raft group. */
+/** Interprets one node's answer to the question of who belongs to a Raft group. */
 record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
   /** Returns empty if the node has no replica, or reports an invalid configuration. */
   static Optional<ConfigurationReport> of(Message answer) {

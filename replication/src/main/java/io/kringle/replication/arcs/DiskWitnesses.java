@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Asks other nodes about this node's disk until they reply, and counts their replies for {@link
+ * Asks Raft peers how many writes this node's disk once held, and counts their replies for {@link
  * DiskCheck}. The witnesses are the voters of this node's groups, and while in doubt also their
  * leaders. Counting the voters of a group queries all new ones concurrently.
  */

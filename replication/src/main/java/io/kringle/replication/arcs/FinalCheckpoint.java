@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/** Saves each arc's replicated clock before a graceful stop, so that no clock falls back. */
+/** Saves the replicated clock of each key range before a graceful stop, so that none falls back. */
 public final class FinalCheckpoint {
   /** A disk that fails or hangs must not keep the node from stopping. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);

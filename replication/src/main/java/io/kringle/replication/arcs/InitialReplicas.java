@@ -9,10 +9,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Tracks whether a starting node votes in all arcs that the ring places on it. A new member that
- * waits for them tells its leaves to stop waiting for absent members: it has probably come to
- * replace one, and the leaders must place the replicas on the nodes that it sees. A member that
- * returns with its replicas leaves absent members their places.
+ * Tracks whether a starting node has become a voter in all Raft groups that it should be in. A new
+ * member that waits for them tells its leaves to stop waiting for absent members: it has probably
+ * come to replace one, and the leaders must place the replicas on the nodes that it sees. A member
+ * that returns with its replicas leaves absent members their places.
  *
  * <p>Invariant: once complete, it stays complete, so that later changes of the ring do not affect
  * the readiness of this node.

@@ -7,9 +7,9 @@ import io.kringle.replication.raft.Replica;
 import java.time.Duration;
 
 /**
- * Merges two adjacent arcs that are replicated on the same nodes and both led by this node. The
- * right arc freezes ({@link Entry.PrepareMerge}), all its members catch up, and the left arc
- * commits the merge ({@link Entry.CommitMerge}).
+ * Merges the Raft groups of two adjacent key ranges that have the same nodes and leader. The right
+ * arc freezes ({@link Entry.PrepareMerge}), all its members catch up, and the left arc commits the
+ * merge ({@link Entry.CommitMerge}).
  *
  * <p>Invariants: only this attempt commits the merge that it prepared, and only in the same term of
  * the left arc. On abort it either rolls back the right arc, or forces the left arc into a new

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds adjacent arcs that this node leads and can merge, as happens after a node has joined or
- * left the ring. It merges one pair at a time.
+ * Finds adjacent key ranges (arcs) that this node leads and can merge, as happens after a node has
+ * joined or left the ring. It merges one pair at a time.
  *
  * <p>After a neighbour has departed, arcs must be stable for {@code merge-after}, so that a
  * flapping node does not cause constant merges and splits. Otherwise they merge promptly. A merge

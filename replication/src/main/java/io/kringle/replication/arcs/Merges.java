@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the local replicas of two merged arcs with one replica, which takes over their records
- * in place. One batch does it all, so replicas never overlap or leave a gap.
+ * Replaces the local replicas of two merged key ranges (arcs) with one, which takes over their
+ * records in place. One batch does it all, so replicas never overlap or leave a gap.
  *
  * <p>Indexes continue after those of both logs, as each record stores the index of its last change.
  */

@@ -38,9 +38,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The Raft server of one arc on this node (Ongaro, Ousterhout 2014). It connects the state ({@link
- * Replica}), the roles ({@link Follower}, {@link Election}, {@link Leadership}), the {@link
- * LogApplier} and the {@link ArcLeader}, and switches between the roles.
+ * The Raft server of one key range (arc) on this node (Ongaro, Ousterhout 2014). It connects the
+ * state ({@link Replica}), the roles ({@link Follower}, {@link Election}, {@link Leadership}), the
+ * {@link LogApplier} and the {@link ArcLeader}, and switches between the roles.
  *
  * <p>Invariant: nothing is promised to another node before it is durable.
  */

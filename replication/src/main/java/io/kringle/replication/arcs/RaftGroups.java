@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds this node's Raft groups by the number of their arc, or by an id within the arc.
+ * Finds this node's Raft groups by the number of their key range (arc), or by an id in it.
  *
  * <p>Invariant: arcs do not overlap, and an arc never changes its first id. So only the last arc
  * that starts at or before an id can contain it.

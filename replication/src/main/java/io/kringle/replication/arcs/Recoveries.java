@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Forces an arc back into service after it has permanently lost its Raft majority. One replica
- * continues alone, and shuts the others out ({@link RecoveryFence}). First it surveys all nodes
- * that may have more of the arc. One survey runs at a time.
+ * Forces a key range (arc) back into service after it has permanently lost its Raft majority. One
+ * replica continues alone, and shuts the others out ({@link RecoveryFence}). First it surveys all
+ * nodes that may have more of the arc. One survey runs at a time.
  */
 public final class Recoveries {
   private static final Logger LOG = Logs.get(Recoveries.class);

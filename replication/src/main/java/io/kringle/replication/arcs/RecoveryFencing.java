@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps an arc's former replicas from interfering after its forced recovery. The old and new Raft
- * groups exchange only messages about this fence, and the old one yields.
+ * Keeps the former replicas of a key range from interfering after its forced recovery. The old and
+ * new Raft groups exchange only messages about this fence, and the old one yields.
  */
 public final class RecoveryFencing {
   private static final long ANNOUNCE_INTERVAL = Duration.ofSeconds(10).toNanos();

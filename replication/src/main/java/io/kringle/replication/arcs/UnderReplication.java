@@ -10,8 +10,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Reports when all arcs led by this node are fully replicated again, for example after a crash. It
- * logs one event for all arcs, as each arc has its own events.
+ * Logs when all key ranges (arcs) that this node leads are fully replicated again. It logs one
+ * event for all arcs, as each arc has its own events.
  *
  * <p>It only observes: nothing in the protocol depends on it.
  */

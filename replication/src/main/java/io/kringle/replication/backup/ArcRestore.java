@@ -32,9 +32,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Restores a backup into an arc at its Raft leader: closes the arc to clients, writes rows, and
- * opens the arc again. It converts the times and versions of the rows, so that log entries hold
- * only results.
+ * Restores a backup into a key range (arc) at its Raft leader: closes the range to clients, writes
+ * rows, and opens it again. It converts the times and versions of the rows, so that log entries
+ * hold only results.
  */
 public final class ArcRestore {
   /** The maximum number of requests whose entries are not applied yet. */

@@ -14,7 +14,7 @@ import io.kringle.replication.service.collections.CollectionHandlers;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Lets backups read an arc that this node leads, and restores write to it. */
+/** Lets backups read a key range that this node leads, and restores write to it. */
 public final class BackupLeader implements LeaderDuty, RecordInterceptor {
   public final DecisionPause pause;
 

@@ -8,7 +8,7 @@ import io.kringle.replication.service.collections.CollectionHandlers;
 import io.kringle.ring.Id;
 import java.util.function.Consumer;
 
-/** Adds backups and restores to a node's replicas and leaders, and receives their requests. */
+/** Registers backup and restore with this node's Raft groups, and receives their requests. */
 public final class BackupServer {
   private final ReplicationContext node;
   private final OperationServer server;

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the storage snapshots from which running backups read this node's arcs. A snapshot belongs
- * to the node, not to a replica, so it survives splits and merges.
+ * Keeps the storage snapshots from which running backups read this node's key ranges. A snapshot
+ * belongs to the node, not to a replica, so it survives splits and merges.
  *
  * <p>Invariant: the snapshots belong to at most {@value #MAX_OPEN} backups, and each has a timer
  * that closes it. A backup has one snapshot here, or one for each of its sections in a cut.

@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Reads one page of a backup from snapshots of all arcs, and completes or drops the writes of
+ * Reads one page of a backup from snapshots of all key ranges, and completes or drops the writes of
  * unfinished transactions in it. If any snapshot is lost, it begins a new cut.
  */
 final class CutReader {

@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Takes storage snapshots of all arcs that agree on which transactions are committed (a consistent
- * cut): it pauses the commits of all arcs, and then lets each take a snapshot and resume. At one
- * moment all arcs are paused, and no snapshot has a commit or an applied intent from after that
- * moment. The arcs are located beforehand, so a pause lasts about two round trips.
+ * Takes the snapshots for a backup so that they agree on which transactions are committed (a
+ * consistent cut): it pauses commits in all key ranges (arcs), and then lets each take a snapshot
+ * and resume. At one moment all arcs are paused, and no snapshot has a commit or an applied intent
+ * from after that moment. The arcs are located beforehand, so a pause lasts about two round trips.
  */
 final class CutTaker {
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(10);

@@ -24,9 +24,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Creates an empty arc for a range that has lost all its replicas. The owner of the range's first
- * id does so, which makes concurrent declarations meet at one node. The arc starts a new lineage
- * with this node as its only voter, and then splits and gains members like any other.
+ * Creates a new, empty Raft group (arc) for a key range that has lost all its replicas. The owner
+ * of the range's first id does so, which makes concurrent declarations meet at one node. The arc
+ * starts a new lineage with this node as its only voter, and then splits and gains members like any
+ * other.
  */
 public final class EmptyArcs {
   private static final Logger LOG = Logs.get(EmptyArcs.class);

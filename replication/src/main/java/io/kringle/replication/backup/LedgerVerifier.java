@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies, a chunk at a time, that each restored ledger of an arc has exactly the items that its
- * head retains. A replica takes a missing item for damage to its own storage, so with the same gap
- * on all replicas, each leader would resign and the whole arc would stay unavailable.
+ * Verifies after a restore, a chunk at a time, that each append-only log (ledger) has exactly the
+ * items that its head retains. A replica takes a missing item for damage to its own storage, so
+ * with the same gap on all replicas, each leader would resign and the whole arc would stay
+ * unavailable.
  */
 final class LedgerVerifier {
   private static final int CHUNK_BYTES = 1024 * 1024;

@@ -18,7 +18,7 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** Applies the log entries of a restore: its steps, and the rows of the backup. */
+/** Applies the Raft log entries that restore a backup: its steps, and its rows. */
 final class RestoreMachine implements StateMachine {
   private final AppliedState state;
   private final WriteBuffer buffer;

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Sends the requests of backups and restores to the leaders of the arcs. It keeps no state. */
+/** Sends the requests of backups and restores to the Raft leaders. It keeps no state. */
 public final class RingBackups implements Backups {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -5,7 +5,7 @@ import io.kringle.ring.Message;
 import java.util.Optional;
 
 /**
- * The stored description of a replica that returned after its range was declared empty.
+ * Describes a replica that reappeared after an operator had given its key range up as lost.
  *
  * @param header the times and epochs of its pages, without rows
  * @param pages the number of pages so far

@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Keeps the data of replicas that returned after their range was declared empty, until an operator
- * discards it. It may be the only copy. The rows move from the records into backup pages, which are
- * stored as the log of an unused arc number, so that the node can replicate the range again.
+ * Keeps the data of replicas that reappeared after an operator had given their key range up as
+ * lost, until the operator discards it. It may be the only copy. The rows move from the records
+ * into backup pages, which are stored as the log of an unused arc number, so that the node can
+ * replicate the range again.
  *
  * <p>Invariant: after every batch, each row is in the records or in a page. No replica is created
  * in a range whose rows are still being moved.

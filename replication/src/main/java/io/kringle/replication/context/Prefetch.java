@@ -4,8 +4,8 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 
 /**
- * Delays a step until the data that it reads is in memory. The step asks before it changes
- * anything, and is later repeated from its start, with all its checks.
+ * Delays the handling of a message until the data that it reads is in memory. The step asks before
+ * it changes anything, and is later repeated from its start, with all its checks.
  *
  * <p>Each round loads what a dry run misses. After {@value #MAX_ROUNDS} rounds the step runs anyway
  * and may block, so it makes progress even if the cache evicts everything that is loaded.

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Sends the appends to different ledgers (append-only logs) of one arc in one request. Each append
- * gets its own reply, and is retried alone. A request never spans arcs, so an arc without a
+ * Combines appends to different append-only logs (ledgers) of one key range into one request. Each
+ * append gets its own reply, and is retried alone. A request never spans arcs, so an arc without a
  * majority delays no other arc of the same leader.
  *
  * <p>Invariant: appends wait only during {@link #bundle}, so none waits for a later step.

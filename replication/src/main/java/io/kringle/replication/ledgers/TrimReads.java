@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Predicts which stored items the {@link LedgerMachine} reads to apply the entries of a log, which
- * it must be shown in order. A wrong prediction costs only time.
+ * Predicts which stored items the {@link LedgerMachine} will read to trim append-only logs, so that
+ * they can be prefetched. It must be shown the Raft log entries in order. A wrong prediction costs
+ * only time.
  */
 public final class TrimReads {
   private static final int MAX_LEDGERS = 256;

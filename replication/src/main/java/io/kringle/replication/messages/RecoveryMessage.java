@@ -7,7 +7,7 @@ import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import java.util.List;
 
-/** A message for forcing an arc back into service after it has lost its Raft majority. */
+/** A message for forcing a key range back into service after it has lost its Raft majority. */
 public sealed interface RecoveryMessage extends ReplicationMessage {
   /** Requests the receiver's replicas in a range, before a recovery. */
   record Survey(long arc, long generation, long term, long number, Id from, Id to)

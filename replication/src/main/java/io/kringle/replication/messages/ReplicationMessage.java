@@ -4,7 +4,7 @@ import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.ring.Links;
 import java.util.Optional;
 
-/** A message between the members of an arc's Raft group. Each subject has a sealed subtype. */
+/** A message between the members of a Raft group. Each subject has a sealed subtype. */
 public interface ReplicationMessage extends Links.DirectMessage {
   long arc();
 

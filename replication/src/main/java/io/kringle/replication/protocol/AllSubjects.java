@@ -16,10 +16,7 @@ import io.kringle.replication.transactions.RingTransactions;
 import io.kringle.replication.watches.HintTree;
 import io.kringle.replication.watches.WatchClient;
 
-/**
- * Creates the kinds of data and operations that a node offers, and registers them with its
- * replicas.
- */
+/** Creates records, transactions, watches and the like, and registers them with replication. */
 final class AllSubjects {
   final HintTree hints;
   final Records records;

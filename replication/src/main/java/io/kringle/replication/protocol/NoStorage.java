@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The storage of a client: it is empty, and an attempt to write to it is a bug. */
+/** The storage of a node that keeps no data (a client): it is empty, and a write is a bug. */
 public final class NoStorage implements ArcStorage {
 
   private static IllegalStateException unsupported() {

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The replicated clock of an arc, in milliseconds since its creation. The leader sends its time
- * with the log, and each member counts on from there, so that the next leader continues. The clock
- * stops only while all members are down. After a restart it resumes from the time of the graceful
- * stop, or else from the latest time in the log or the metadata.
+ * The replicated clock of a key range (arc), in milliseconds since its creation. The leader sends
+ * its time with the log, and each member counts on from there, so that the next leader continues.
+ * The clock stops only while all members are down. After a restart it resumes from the time of the
+ * graceful stop, or else from the latest time in the log or the metadata.
  *
  * <p>A member that is ahead of its leader (its clock is faster, or it counted while the current
  * majority was down) goes back to the leader's time. Otherwise newer records would expire too soon

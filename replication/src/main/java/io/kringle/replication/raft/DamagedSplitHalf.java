@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a replica complete the split of its arc although the half that splits off has corrupt
+ * Lets a replica complete the split of its key range although the half that splits off has corrupt
  * records. The other members have applied the split, so none can supply the earlier records. The
  * replica therefore applies its log up to the split without the half, and starts the half empty, to
  * receive a snapshot like a {@link SkippedArc}.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 
-/** The results of a run of applied entries, which the state machines pass to the leader. */
+/** Collects the replies and events that applying Raft log entries produces, for the leader. */
 public final class Effects {
   private final List<Outcome> outcomes = new ArrayList<>();
   private final Map<Class<?>, List<?>> byType = new HashMap<>();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft log of one arc, kept in storage, with its tail cached in memory.
+ * The Raft log of one key range, kept in storage, with its tail cached in memory.
  *
  * <p>Invariants: base ≤ durable ≤ stored ≤ last; every entry that is not durable is in memory;
  * memory holds the entries {@code cachedFrom} to {@code last} without a gap.

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Passes the Raft messages for one arc to their handlers, after the sender is verified. */
+/** Passes the messages for one Raft group to their handlers, after the sender is verified. */
 public final class MessageDispatcher {
   private final Map<Class<?>, BiConsumer<Peer, ReplicationMessage>> handlers = new HashMap<>();
 

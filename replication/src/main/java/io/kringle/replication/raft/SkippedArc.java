@@ -10,8 +10,8 @@ import io.kringle.ring.Arc;
 import java.util.List;
 
 /**
- * An arc created by a split or merge that this replica has missed. A snapshot, or the replica's
- * removal, skipped that log entry.
+ * A key range (arc) that was created by a split or merge that this replica has missed. A snapshot,
+ * or the replica's removal, skipped that log entry.
  *
  * <p>A member of a split arc is a member of both halves, and either half may need its vote. If its
  * log has the split, all earlier entries match (Raft's log matching), and it applies the split

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Holds the keys that are due next by an arc's clock, and runs a task when the first is due. Beyond
- * its capacity it drops the latest ones, which a sweep of the records finds again.
+ * Holds the keys whose deadlines come next, and runs a task when the first is due. Beyond its
+ * capacity it drops the latest ones, which a sweep of the records finds again.
  *
  * <p>Invariant: {@code order} has the values of {@code byKey}, and {@code weight} is their sum.
  */

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Assembles one page of a scan in key order, by merging the pages of all arcs. After the first
- * round, it asks only those arcs again that may have further keys for this page.
+ * Assembles one page of a scan in key order, by merging the pages of all key ranges (arcs). After
+ * the first round, it asks only those arcs again that may have further keys for this page.
  *
  * <p>Invariant: {@code found} has every reported record below {@code cut}, and fits a page.
  */

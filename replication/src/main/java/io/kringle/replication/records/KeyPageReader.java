@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** Reads an arc's share of one page of a scan in key order, at the leader. */
+/** Reads one key range's share of a page of a scan in key order, at the range's leader. */
 final class KeyPageReader {
   private final Replica replica;
   private final RecordMessage.ScanRequest request;

@@ -16,8 +16,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Visits an arc's records in key order, by the node's key index, as far as one reply can hold them.
- * The index also has the keys of other arcs, and of dropped ones; they are skipped.
+ * Visits the records of one Raft group in key order, by the node's key index, as far as one reply
+ * can hold them. The index also has the keys of other arcs, and of dropped ones; they are skipped.
  */
 public final class KeyWalk {
   /** Limits the work of one step. It is enough keys of any arcs to fill a page twice. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Combines the results of a multi-key read from all arcs that this node leads into one reply. The
- * records total at most {@value #MAX_BYTES} bytes, unless a single one is larger.
+ * Combines the results of a multi-key read from all Raft groups that this node leads. The records
+ * total at most {@value #MAX_BYTES} bytes, unless a single one is larger.
  */
 public final class ReadReplies {
   /** A reply of this size, or with a single larger record, fits a frame. */

@@ -17,8 +17,8 @@ import io.kringle.ring.Schema;
 import java.util.Optional;
 
 /**
- * Declares what a client needs to read, write and scan records. A leader finds a record by its key
- * alone, so the ids in a request cannot lead to another.
+ * Declares which permissions a client needs to read, write and scan records. A leader finds a
+ * record by its key alone, so the ids in a request cannot lead to another.
  */
 public final class RecordPermissions {
   private RecordPermissions() {}

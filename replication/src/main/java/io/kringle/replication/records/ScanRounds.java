@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Reads the keys with a prefix from the leaders of all arcs, in rounds of concurrent requests.
+ * Reads the keys with a prefix from all Raft leaders, in rounds of concurrent requests.
  *
  * <p>Invariant: each pair of id and key is either reported, or in exactly one part. The parts only
  * approximate the arcs: a reply says which ids it covers, so splits and merges lose nothing.

@@ -7,7 +7,7 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.placement.Zones;
 import java.util.List;
 
-/** Guesses the replicas of an id for a node that has none. */
+/** Guesses which nodes replicate an id, for a node that stores no replica of it. */
 final class LikelyReplicas {
   private static final int HINTS = 6;
 

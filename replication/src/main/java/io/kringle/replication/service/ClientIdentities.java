@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Lets a client describe itself in a request, and a member add what it has verified.
+ * Combines a client node's description of itself with the credential that was verified.
  *
  * @param own the profile of this node if it is a client
  * @param credentials returns the token with which the latest message of a client has arrived

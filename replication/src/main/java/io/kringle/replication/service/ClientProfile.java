@@ -3,8 +3,8 @@ package io.kringle.replication.service;
 import io.kringle.ring.placement.Zones;
 
 /**
- * A client's description of itself. A malformed text becomes empty instead of being rejected, so
- * that a later release may allow more characters.
+ * A client node's description of itself, such as its name and version. A malformed text becomes
+ * empty instead of being rejected, so that a later release may allow more characters.
  */
 public record ClientProfile(String name, String version) {
   /** Stands for a client that has not described itself. */

@@ -6,8 +6,8 @@ import io.kringle.replication.messages.stored.Receipt;
 import java.util.function.Consumer;
 
 /**
- * Stores which token has last added data to a collection, so that the next leader charges the
- * collection's memory to the same token. The item is a receipt of no session, which lasts until the
+ * Stores which access token has last added data to a replicated collection, so that the next leader
+ * charges its memory to the same token. The item is a receipt of no session, which lasts until the
  * state is idle.
  */
 final class CollectionOwner {

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reads an item collection at its leader, including the changes that are proposed but not yet
- * committed. See {@link ItemCollections#change}.
+ * Reads a replicated service's stored items at the leader, including the changes that are proposed
+ * but not yet committed. See {@link ItemCollections#change}.
  */
 public final class CollectionView {
   private static final int PAGE_BYTES = 128 * 1024;

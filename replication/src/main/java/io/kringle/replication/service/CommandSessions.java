@@ -11,9 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Assigns ids to the commands of one client. A session has one command in flight, like a slot of
- * NFSv4.1 (RFC 8881, section 2.10.6), and is reused for the next command of the same type and
- * collection. So a late copy never overtakes the next command of a sequential caller.
+ * Assigns ids to a caller's commands to replicated services, so that retries are recognized. A
+ * session has one command in flight, like a slot of NFSv4.1 (RFC 8881, section 2.10.6), and is
+ * reused for the next command of the same type and collection. So a late copy never overtakes the
+ * next command of a sequential caller.
  */
 final class CommandSessions {
   private static final int MAX_IDLE = Receipts.MAX_COUNT;

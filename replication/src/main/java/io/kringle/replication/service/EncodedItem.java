@@ -9,7 +9,7 @@ import io.kringle.ring.UnknownMessage;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An item of a collection in its stored form. */
+/** One serialized key-value item of a replicated service's state. */
 public record EncodedItem(String key, Bytes value, Codec codec) {
   /**
    * Decodes the item; empty if its type is from a newer release.

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A request that its handler may answer in a later step. Only the first answer counts. After {@link
- * #MAX_WAIT}, and when the state ends, the request is answered with "not yet", and its client sends
- * it again.
+ * A request to a replicated service that its handler may answer later, such as a long poll. Only
+ * the first answer counts. After {@link #MAX_WAIT}, and when the state ends, the request is
+ * answered with "not yet", and its client sends it again.
  *
  * @param <R> the type of the response
  */

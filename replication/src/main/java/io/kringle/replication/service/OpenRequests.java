@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Tracks the requests that a service has received for one collection and {@linkplain OpenRequest
- * not yet answered}.
+ * Tracks the requests that a replicated service has received for one collection and {@linkplain
+ * OpenRequest not yet answered}.
  */
 final class OpenRequests {
   /** The assumed heap of a request with its timer. Its leader bounds the bytes of all requests. */

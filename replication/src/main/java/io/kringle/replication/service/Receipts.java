@@ -20,8 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the commands to one collection at most once, across leaders. A session has one command in
- * flight, so the collection stores one {@link Receipt} per session: that of its latest command.
+ * Runs each command to a replicated service at most once, by storing its result for retries. A
+ * session has one command in flight, so the collection stores one {@link Receipt} per session: that
+ * of its latest command.
  *
  * <p>Invariants: a receipt is part of the change that holds the effects of its command. It stays
  * for {@link #RETENTION}, unless a later command of its session replaces it; at the limits, new

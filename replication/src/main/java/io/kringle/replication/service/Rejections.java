@@ -6,7 +6,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Message;
 
-/** Converts failures to the one rejection message, and decides which of them are retried. */
+/** Converts a replicated service's failures to messages, and decides which are retried. */
 final class Rejections {
   private Rejections() {}
 

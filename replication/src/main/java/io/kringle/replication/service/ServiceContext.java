@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives the state of one collection of a service its items, clock and timers. An exception in one
+ * Gives the state of a replicated service its stored items, clock and timers. An exception in one
  * of its timers or callbacks suspends the collection, and none of them runs after the state has
  * ended.
  */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the committed items of a collection that this node leads, even a suspended one, without
- * decoding them in advance.
+ * Reads a replicated service's committed items at the leader, even if the service has failed,
+ * without decoding them in advance.
  */
 public final class StoredItems {
   private final ServiceHost host;

@@ -4,7 +4,7 @@ import io.kringle.RingClient;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** A client's profile, with the credential that a member has verified. Clients never send it. */
+/** A client node's name and version, with its verified credential. Clients never send it. */
 public record VerifiedClient(
     Id id, ClientProfile profile, Optional<RingClient.Credential> credential) {
   /** Returns the client with the defaults for a missing name or version. */

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Finishes or aborts the transactions whose staged writes (intents) have outlasted {@link
- * Transactions#INTENT_TIMEOUT} in an arc that this node leads. The primary's log orders an abort
- * and the coordinator's commit, so it is safe to recover any transaction at any time.
+ * Transactions#INTENT_TIMEOUT} in a key range that this node leads. The primary's log orders an
+ * abort and the coordinator's commit, so it is safe to recover any transaction at any time.
  */
 final class IntentRecovery {
   /** Further overdue intents wait for the next check. */

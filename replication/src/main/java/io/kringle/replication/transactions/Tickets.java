@@ -2,7 +2,7 @@ package io.kringle.replication.transactions;
 
 import io.kringle.common.Ranges;
 
-/** Issues the numbers that order transactions by age, above all that this node has heard of. */
+/** Issues the numbers that order transactions by age, like a Lamport clock. */
 final class Tickets {
   /** The most by which one request raises the tickets, so that no client can use them up. */
   private static final long MAX_STEP = 1 << 16;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds out which of some key prefixes may have records in an arc, so that a new watch can skip the
- * arc. It may name too many, but never omits one that has a record. It also names those with recent
- * changes, so that the watch begins after the deletions that the next report will list.
+ * Finds out which key prefixes may have records in a Raft group (arc), so that a new watch can skip
+ * the group. It may name too many, but never omits one that has a record. It also names those with
+ * recent changes, so that the watch begins after the deletions that the next report will list.
  */
 public final class ArcSurvey {
   /** The key index also has the keys of the node's other arcs. With this many, the watcher asks. */

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * One of the 4<sup>depth</sup> equal parts of the ring, for which one node gathers and relays the
- * notices of changed keys. The owner of its {@link #centre} acts for it, so the tree needs no
+ * A part of the ring for which one node gathers and relays the notices of changed keys, one of
+ * 4<sup>depth</sup> equal ones. The owner of its {@link #centre} acts for it, so the tree needs no
  * election and no repair.
  */
 public record Cell(int depth, int number) implements Message {

@@ -7,7 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 
 /**
- * Says that records may have changed, so that their watchers should poll.
+ * A notice that records may have changed, so that their watchers should poll.
  *
  * @param text the changed key if {@code exact}, otherwise a prefix of all the changed keys
  * @param arc the arc that had the keys

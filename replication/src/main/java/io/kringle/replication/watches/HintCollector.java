@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * Gathers the lists of recently changed keys for one part of the ring: from its four quarters, or,
- * if the part has few nodes, from the leaders of its arcs. It keeps nothing between two rounds.
+ * if the part has few nodes, from its Raft leaders. It keeps nothing between two rounds.
  */
 final class HintCollector {
   /** The time that a round waits for a silent node. */

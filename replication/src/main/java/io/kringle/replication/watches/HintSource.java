@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reports which keys of an arc have changed, at its leader: the recent ones on request, and later
+ * Tells watchers which keys have changed, at a Raft leader: the recent ones on request, and later
  * ones to the node that has asked last.
  */
 public final class HintSource {

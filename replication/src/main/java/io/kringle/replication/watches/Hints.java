@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Creates the notices that keys of an arc have changed, and merges many into few. Merging loses
+ * Creates the notices that tell watchers of changed keys, and merges many into few. Merging loses
  * precision, but never a change.
  */
 public final class Hints {

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The key prefixes that somebody watches. Immutable.
+ * A set of key prefixes that are watched for changes. Immutable.
  *
  * <p>Invariant: no prefix begins with another, so only a text's predecessor can be its prefix.
  */

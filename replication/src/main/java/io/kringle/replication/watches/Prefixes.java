@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Replaces many texts by fewer common prefixes, which are as long as possible. */
+/** Replaces many keys by fewer common prefixes, which are as long as possible. */
 final class Prefixes {
   private Prefixes() {}
 

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Tells new watches which arcs may have records with their prefixes. It runs at the root of the
- * {@link HintTree}. One round through the cells serves all that are waiting.
+ * Tells new watches which Raft groups may hold keys with their prefixes, so they skip the rest. It
+ * runs at the root of the {@link HintTree}. One round through the cells serves all that are
+ * waiting.
  *
  * <p>Invariant: a request is answered from a round that began after its arrival.
  */

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the liveness probes of a client. If the client reaches a member through an entry address,
- * silence and lost connections count against that member only once the member in the middle has
- * proved to be alive.
+ * Tracks the probes by which a client node checks that the ring's nodes are alive. If the client
+ * reaches a member through an entry address, silence and lost connections count against that member
+ * only once the member in the middle has proved to be alive.
  *
  * <p>Invariant: each probe has a running timer.
  */

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tracks the members of a ring for a client, a node that uses the ring but owns no arc. Not
+ * Tracks the nodes of a ring for a client, a node that uses the ring but stores no data. Not
  * thread-safe. See docs/internals/clients.md.
  *
  * <p>The client polls one member for its leaves: its <em>contact</em>, the closest member to the

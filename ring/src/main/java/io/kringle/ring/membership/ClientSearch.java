@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Looks for the ring of a client that has no contact, at its seeds and remembered peers. It also
+ * Reconnects a client node to its ring, by trying its seed nodes and remembered peers. It also
  * collects the evidence that another ring has taken the place of the client's own.
  *
  * <p>Invariant: timers alone set the rate of requests. A request that answered each refusal would

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The members that a client has learnt of, and those that it has found dead. A report by another
- * node never revives a dead member; only a message from the member does.
+ * The ring's nodes that a client node has learnt of, and those that it has found dead. A report by
+ * another node never revives a dead member; only a message from the member does.
  *
  * <p>Invariants: no id is both live and dead; no client is live; each map holds at most {@value
  * #CAPACITY} ids, and evicts the one that was mentioned least recently.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Logs the arrival and departure of neighbours.
+ * Logs the arrival and departure of this node's ring neighbours.
  *
  * <p>Invariant: {@code absent} holds the leaves that died or left and have not returned. It and
  * {@code diedAt} have at most {@link #CAPACITY} entries, oldest first.

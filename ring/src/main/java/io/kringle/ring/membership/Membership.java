@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The protocol that connects a node to its ring: {@link Ring} on a member, {@link ClientRing} on a
- * client.
+ * The protocol that connects a node to its ring: {@link Ring} if the node stores data, and
+ * otherwise {@link ClientRing}.
  */
 public interface Membership extends RingView, NetworkEvents {
 

@@ -5,7 +5,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.util.function.Supplier;
 
-/** Holds what the parts of a member's ring protocol share: its environment and its neighbours. */
+/** Holds what the parts of the membership protocol share: the node's environment and neighbours. */
 final class MembershipContext {
   final World world;
   final RingConfig config;

@@ -5,8 +5,8 @@ import io.kringle.ring.World;
 import java.util.Optional;
 
 /**
- * Checks that the name which a node advertises has an address. A node that starts to serve alone
- * gets no dial-back, which would show otherwise that nobody can reach it.
+ * Checks that the host name which a node advertises resolves to an address. A node that starts to
+ * serve alone gets no dial-back, which would show otherwise that nobody can reach it.
  */
 final class OwnName {
   private final World world;

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the zones that other nodes have declared in their liveness probes. A node becomes a
- * leaf only through such a probe, so the zone of every leaf is known. A node that declares no valid
- * zone is in the zone of its host.
+ * Remembers the availability zones that other nodes have declared in their liveness probes. A node
+ * becomes a leaf only through such a probe, so the zone of every leaf is known. A node that
+ * declares no valid zone is in the zone of its host.
  *
  * <p>Invariant: at most {@value #CAPACITY} zones. Beyond that, the zone of the non-leaf that was
  * heard least recently is forgotten.

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides, during one outage of a client, whether another ring has taken the place of its own. That
- * is so when an address has passed to another ring during the outage, and each of the last known
- * members has since failed to respond. A seed that was in another ring all along proves nothing,
- * unless all seeds are, and the outage lasts.
+ * Decides whether a client node has lost its ring because a new ring runs at the same addresses.
+ * That is so when an address has passed to another ring during the outage, and each of the last
+ * known members has since failed to respond. A seed that was in another ring all along proves
+ * nothing, unless all seeds are, and the outage lasts.
  *
  * <p>A client that needs an entry address, or has reached no member since its start, may never have
  * found its ring at the advertised addresses. It therefore also requires another ring at a seed.

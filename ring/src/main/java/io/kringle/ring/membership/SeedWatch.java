@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Probes the address of a seed that was a leaf and has departed. The founder of a ring has no seeds
- * of its own, so if it returns without its data, only such a probe tells it that its ring exists.
- * {@link PartitionSearch} finds it too, but after it has founded another ring.
+ * Keeps probing a seed node that was a neighbour and has departed, so that it can rejoin. The
+ * founder of a ring has no seeds of its own, so if it returns without its data, only such a probe
+ * tells it that its ring exists. {@link PartitionSearch} finds it too, but after it has founded
+ * another ring.
  *
  * <p>Invariants: {@code missing} has at most one entry per seed; a timer runs while it has any.
  */

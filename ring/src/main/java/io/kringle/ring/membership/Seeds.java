@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Holds the seeds of a node, and the addresses for which their names stand. A name keeps its last
- * addresses while its lookups fail, so that an outage of the name service hides no node.
+ * Holds the seed addresses through which a node joins, and what their host names resolve to. A name
+ * keeps its last addresses while its lookups fail, so that an outage of the name service hides no
+ * node.
  *
  * <p>Invariant: at most one lookup per name is in flight.
  */

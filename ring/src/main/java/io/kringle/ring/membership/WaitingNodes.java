@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the nodes that wait to create a ring, and the addresses at which more may be. Each node
- * tells the others what its seeds stand for, so that partial answers of a name service add up.
+ * Tracks the nodes that wait to create a new ring together, and where more of them may be. Each
+ * node tells the others what its seeds stand for, so that partial answers of a name service add up.
  *
  * <p>A node reports only what it knows at first hand, and this class keeps only the latest report
  * of each node. So a stale address is forgotten once the name service has dropped it.

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the nodes that replicate an arc, so that they are in as many zones as possible. A zone is
- * a set of nodes that may fail together.
+ * Chooses the replicas of a key range (arc), in as many availability zones as possible. A zone is a
+ * set of nodes that may fail together.
  *
  * <p>The candidates are the owner and then its neighbours, from alternating sides. The nearest
  * candidate of each zone comes first, then the second of each zone, and so on. If all candidates

@@ -5,9 +5,9 @@ import io.kringle.routing.table.Digits;
 import io.kringle.routing.table.RoutingTable;
 
 /**
- * The cells of a routing table that hostile nodes cannot easily take over. This is the constrained
- * table of Castro, Druschel, Ganesh, Rowstron and Wallach, "Secure routing for structured
- * peer-to-peer overlay networks", OSDI 2002, section 4.
+ * Defines the entries of a routing table so that hostile nodes cannot easily take them over. This
+ * is the constrained table of Castro, Druschel, Ganesh, Rowstron and Wallach, "Secure routing for
+ * structured peer-to-peer overlay networks", OSDI 2002, section 4.
  *
  * <p>Each cell keeps the peer nearest to a fixed point: this node's id with one digit changed. The
  * default table prefers short round trips, which a hostile node can fake. It cannot fake its id, so

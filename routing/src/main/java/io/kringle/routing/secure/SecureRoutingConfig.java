@@ -5,7 +5,8 @@ import io.kringle.ring.SubnetCounter;
 import java.util.Optional;
 
 /**
- * The defences against hostile nodes. The router applies them, and the ring the limit on leaves.
+ * The settings that defend routing against hostile nodes. The router applies them, and the ring the
+ * limit on leaves.
  *
  * @param signatures empty unless addresses must be signed
  * @param maxLeavesPerSubnet also limits the witnesses of a search

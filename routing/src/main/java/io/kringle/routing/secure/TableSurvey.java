@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Fills the attack-resistant (constrained) routing table by searching for each cell's ideal peer:
+ * Fills the attack-resistant (constrained) routing table by searching for each entry's ideal peer:
  * quickly once, then slowly to follow churn. The peers that make contact by themselves may be
  * mostly hostile.
  */

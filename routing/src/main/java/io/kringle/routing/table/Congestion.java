@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Learns from acknowledgements that arrive after their timeout, which prove that a peer is slow and
- * not dead (as the Eifel algorithms do, RFC 3522 and 4015). Otherwise every hop of an overloaded
- * ring would time out, and the copies and probes that follow would sustain the overload after its
- * cause has gone. Bounded: the oldest peer is evicted first.
+ * Lengthens routing timeouts when acknowledgements arrive late, which proves that a peer is slow
+ * and not dead (as the Eifel algorithms do, RFC 3522 and 4015). Otherwise every hop of an
+ * overloaded ring would time out, and the copies and probes that follow would sustain the overload
+ * after its cause has gone. Bounded: the oldest peer is evicted first.
  */
 final class Congestion {
   /** Half of the time for which a node retries a message. */

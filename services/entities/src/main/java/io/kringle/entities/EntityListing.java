@@ -4,7 +4,7 @@ import io.kringle.EntityTypeStatus;
 import io.kringle.KringleFuture;
 import java.util.List;
 
-/** Lists types of entities on behalf of a token, for the HTTP gateway. Thread-safe. */
+/** Lists the types of entities that an access token may see, for the HTTP gateway. Thread-safe. */
 public interface EntityListing {
   /**
    * As {@link io.kringle.KringleEntities#list}, in a ring that has only names with these prefixes.

@@ -4,7 +4,7 @@ import io.kringle.KringleFuture;
 import io.kringle.QueueStatus;
 import java.util.List;
 
-/** Lists queues on behalf of a token, for the HTTP gateway. Thread-safe. */
+/** Lists the task queues that an access token may see, for the HTTP gateway. Thread-safe. */
 public interface QueueListing {
   /**
    * As {@link io.kringle.KringleTasks#queues}, in a ring that has only names with these prefixes.

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The machines of a simulated ring, as the random faults see them.
+ * The machines of a simulated ring, as the code that injects random faults sees them.
  *
  * <p>The faults always leave the ring able to recover. The first few members, the founders, are the
  * seeds of all nodes. They keep their addresses, and run again when the faults end. At least one

@@ -8,7 +8,7 @@ import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The protocol code of one node of a {@link LargeRing}. */
+/** The protocol code of one node in a simulation of thousands of nodes ({@link LargeRing}). */
 public interface NodeUnderTest extends Inbound {
   /** Creates a ring. */
   void create(Id ringId);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the invariants of one instance of a node after its steps, and detects endless loops. */
+/** Checks a simulated node's invariants after the events it handles, and detects endless loops. */
 public final class StepChecker implements Inbound {
   private static final int MAX_STEPS_PER_INSTANT = 100_000;
 

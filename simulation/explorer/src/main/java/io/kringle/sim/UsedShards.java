@@ -3,8 +3,9 @@ package io.kringle.sim;
 import java.util.function.ToIntFunction;
 
 /**
- * Confines the names of a run to a few shards of a feature. A ring has hundreds of shards and a run
- * has few names, so names that are chosen freely would hardly ever share a shard.
+ * Chooses the names that a simulation uses, such as those of leases, so that they share shards. A
+ * ring has hundreds of shards and a run has few names, so names that are chosen freely would hardly
+ * ever share a shard.
  *
  * @param count the number of shards in use
  * @param stride the distance between them, which spreads them over the ring

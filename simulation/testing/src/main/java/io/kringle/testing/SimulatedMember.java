@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A node of a {@link SimulatedRing} and its service, across restarts. */
+/** A handle to one node of a {@link SimulatedRing} and the application on it, across restarts. */
 final class SimulatedMember<S> {
   private static final int PORT = 7400;
 

@@ -4,7 +4,7 @@ import io.kringle.node.Platform;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** Lets a simulated node take any other id, because it has no key that must prove the id. */
+/** Lets a simulated node change its id freely, because no certificate must prove the id. */
 record SimulatedRelocation(SimulatedDirectory directory) implements Platform.Relocation {
 
   @Override

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs a service on a ring of simulated nodes, for tests. The nodes have all the layers of real
- * nodes, but the test controls their network, disks and time.
+ * Runs an application on a ring of simulated nodes in virtual time, for tests. The nodes have all
+ * the layers of real nodes, but the test controls their network, disks and time.
  *
  * <pre>{@code
  * try (SimulatedRing<TicketService> ring =

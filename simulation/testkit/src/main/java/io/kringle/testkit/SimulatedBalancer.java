@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Simulates a round-robin load balancer before all members, and the clients that can dial nothing
- * else. Each connection between such a client and a member is a tunnel through the member that the
+ * Simulates a round-robin load balancer in front of a ring, and clients that can reach only it.
+ * Each connection between such a client and a member is a tunnel through the member that the
  * balancer has picked. It stalls while that member is paused, and breaks when that member stops or
  * is cut off.
  */

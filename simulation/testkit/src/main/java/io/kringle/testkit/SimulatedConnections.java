@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated node's connections with members, under the real transport's {@link ConnectionPolicy}.
- * A connection opens and closes at both ends at once, and schedules no event, so a run that stays
+ * Simulates a node's connections to others, under the real transport's {@link ConnectionPolicy}. A
+ * connection opens and closes at both ends at once, and schedules no event, so a run that stays
  * below the limit is the same as one without a limit. Only a declined dial takes time.
  */
 final class SimulatedConnections {

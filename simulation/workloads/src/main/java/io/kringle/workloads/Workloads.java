@@ -21,7 +21,7 @@ import io.kringle.workloads.transactions.TransactionsDriver;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The list of all workloads. */
+/** Lists all simulation tests that {@code kringle sim} offers. */
 public final class Workloads {
   /** The drivers of all features. A run depends on their order. */
   public static final List<Driver.Provider> DRIVERS =

@@ -39,8 +39,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Measures the distribution of a blob beside libtorrent, a large blob's effect on puts, and a put
- * among many blobs.
+ * Compares the distribution of a blob with libtorrent, and measures a large blob's effect on puts,
+ * and a put among many blobs.
  */
 final class BlobBenchmark {
   private static final String DEFAULTS =

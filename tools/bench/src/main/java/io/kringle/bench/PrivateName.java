@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A host name that members advertise, and that one process can stop resolving. */
+/** A host name that a benchmark's nodes advertise, and that one process can stop resolving. */
 final class PrivateName {
   private static final String NAME = "members.test";
   private static final String HOSTS_FILE = "jdk.net.hosts.file";

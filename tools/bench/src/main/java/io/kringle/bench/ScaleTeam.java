@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Some nodes of one process that share a prefix, a topic, a queue and a lock. Tracks whether what
- * the ring has acknowledged reaches its receivers. Thread-safe.
+ * A few nodes of a benchmark that share a key prefix, a topic, a queue and a lock. Tracks whether
+ * what the ring has acknowledged reaches its receivers. Thread-safe.
  */
 final class ScaleTeam {
   private final String name;

@@ -1,6 +1,6 @@
 package io.kringle.grpc.http;
 
-/** The path templates of the routes of the mesh, which the command line uses too. */
+/** The URL paths of the flooding mesh's HTTP API, which the command line uses too. */
 public final class FloodPaths {
   public static final String FLOOD = "/v1/flood";
 

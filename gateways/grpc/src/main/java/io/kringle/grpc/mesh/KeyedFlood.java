@@ -2,7 +2,7 @@ package io.kringle.grpc.mesh;
 
 import io.kringle.grpc.Flood;
 
-/** A flood with its key, which is computed only once. */
+/** A message of the flooding mesh with its deduplication key, which is computed only once. */
 record KeyedFlood(String key, Flood flood) {
   private static final int OVERHEAD_BYTES = 256;
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One peer of a flooding mesh, which treats its ring's topic as a further neighbour. A flood that
- * is new to this peer goes to all neighbours except its source. Not thread-safe.
+ * One peer of a gRPC network that floods each message to all peers and to a topic of the ring. A
+ * flood that is new to this peer goes to all neighbours except its source. Not thread-safe.
  */
 public final class Mesh {
   /** The interval at which {@link #tick} must be called. */

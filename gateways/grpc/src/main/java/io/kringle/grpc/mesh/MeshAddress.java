@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The address of a peer of the mesh.
+ * The address of a peer of the gRPC flooding mesh.
  *
  * @param name the address by which the peer calls itself, and which its certificate must match
  * @param target the address to dial. It differs if a host name was checked against the caller's IP

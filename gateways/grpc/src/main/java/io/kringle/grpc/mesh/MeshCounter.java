@@ -1,6 +1,6 @@
 package io.kringle.grpc.mesh;
 
-/** The events that a {@link Mesh} counts. */
+/** The events that a peer of the flooding mesh ({@link Mesh}) counts for its metrics. */
 public enum MeshCounter {
   ACCEPTED("New floods that peers sent to this node"),
   DUPLICATE("Floods from peers that this node already knew"),

@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * One neighbour in the mesh: its health, and the floods that wait for it. Each neighbour has its
- * own queue and calls, so a silent neighbour delays no other.
+ * One neighbour in the flooding mesh: its health, and the messages that wait for it. Each neighbour
+ * has its own queue and calls, so a silent neighbour delays no other.
  */
 final class MeshNeighbour {
   private static final int MAX_MISSES = 3;

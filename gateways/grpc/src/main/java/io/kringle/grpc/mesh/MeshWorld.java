@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything outside a {@link Mesh}: time, the other peers and the ring's topic. Each callback runs
- * exactly once, after the method has returned, on the thread that runs the mesh.
+ * The environment of a flooding {@link Mesh} peer: time, other peers and the ring's topic. Each
+ * callback runs exactly once, after the method has returned, on the thread that runs the mesh.
  */
 public interface MeshWorld {
   /**

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Publishes floods from the mesh to the ring's topic, once, even if several nodes receive them.
+ * Publishes each message of the flooding mesh to the ring's topic, once, even if several nodes
+ * receive it.
  *
  * <p>The topic discards a publish whose key is among its last 1 024 messages. A node that falls
  * further behind would publish a duplicate, so each node also reads the topic, withdraws the floods

@@ -43,7 +43,7 @@ import peer2peer.node.ConnectRequest;
 import peer2peer.node.FloodRequest;
 import peer2peer.node.NodeGrpc;
 
-/** Connects a mesh to real peers and to a real ring. Used only on the mesh's thread. */
+/** Connects a flooding mesh to real peers and a real ring. Used only on the mesh's thread. */
 final class GrpcWorld implements MeshWorld {
   private static final Logger LOG = Logs.get(GrpcWorld.class);
   private static final int MAX_RESPONSE_BYTES = 4 << 10;

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * The one thread that runs a node's part of the mesh. Its queue is bounded by the calls that the
- * server, the mesh and the topic may have in flight. After {@link #close}, it discards new tasks.
+ * The one thread that runs a node's part of the gRPC flooding mesh. Its queue is bounded by the
+ * calls that the server, the mesh and the topic may have in flight. After {@link #close}, it
+ * discards new tasks.
  */
 final class MeshLoop implements Executor {
   private static final Logger LOG = Logs.get(MeshLoop.class);

@@ -41,7 +41,7 @@ import peer2peer.node.FloodRequest;
 import peer2peer.node.FloodResponse;
 import peer2peer.node.NodeGrpc;
 
-/** Serves the methods {@code connect} and {@code flood}: checks the caller, then asks the mesh. */
+/** Serves the gRPC methods {@code connect} and {@code flood} of the flooding mesh. */
 final class MeshService extends NodeGrpc.NodeImplBase implements ServerInterceptor {
   private static final Context.Key<MeshCaller> CALLER = Context.key("caller");
 

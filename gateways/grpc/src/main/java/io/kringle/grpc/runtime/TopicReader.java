@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Feeds the topic {@code flood} to the mesh. It starts with the oldest retained message, so that a
- * restarted node recognizes the floods that the ring already has.
+ * Passes the messages of the ring's topic {@code flood} on to the gRPC flooding mesh. It starts
+ * with the oldest retained message, so that a restarted node recognizes the floods that the ring
+ * already has.
  */
 final class TopicReader implements TopicHandler {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);

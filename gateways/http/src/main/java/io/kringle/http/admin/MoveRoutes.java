@@ -21,7 +21,7 @@ import io.kringle.spi.MoveService;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The routes that move any member of the ring to another id. */
+/** The HTTP endpoints that change the id of a node, to balance the data. */
 public final class MoveRoutes implements RouteProvider {
 
   @Override

@@ -36,9 +36,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The routes that describe the caller, and that create, list and revoke tokens. The latter require
- * an administrator without prefixes, so a new token could exceed its creator only in lifetime,
- * which {@link #expiry} prevents.
+ * The HTTP endpoints that describe the caller, and create, list and revoke access tokens. The
+ * latter require an administrator without prefixes, so a new token could exceed its creator only in
+ * lifetime, which {@link #expiry} prevents.
  */
 public final class TokenRoutes implements RouteProvider {
   /** Names appear unescaped in log lines and error messages. */

@@ -1,6 +1,6 @@
 package io.kringle.http.model;
 
-/** The path templates of the administrative routes, which the command line uses too. */
+/** The URL paths of the administrative HTTP API, which the command line uses too. */
 public final class AdminPaths {
   public static final String NODE = "/v1/ring";
   public static final String NODES = "/v1/ring/nodes";

@@ -5,7 +5,7 @@ import io.kringle.RingClient;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON documents that describe the clients of a ring. */
+/** The JSON documents that describe the nodes that use a ring without storing data. */
 public final class ClientJson {
   /** The maximum number of clients in a page. */
   public static final int MAX_PAGE = 1_000;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Creates the common responses of handlers. */
+/** Creates the HTTP responses that many request handlers share. */
 public final class Responses {
   private Responses() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The types of everything that an HTTP route receives and sends.
+ * The types of everything that an HTTP endpoint receives and sends.
  *
  * @param variables the variables of the path that are not text
  * @param responses the formats of each status; an error without an entry is a problem document

@@ -2,7 +2,7 @@ package io.kringle.http.server;
 
 import java.util.concurrent.CompletionStage;
 
-/** The right of a request to continue, which the server checks for as long as the request lasts. */
+/** The authorization of an HTTP request, which the server rechecks while the request lasts. */
 public interface Permit {
   /** Returns the id of the token that has the right. */
   String tokenId();

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Holds the {@link Permit} of one request, and checks it periodically. Runs on the connection's
- * thread. Times are {@link System#nanoTime}.
+ * Rechecks periodically that a long HTTP request is still authorized ({@link Permit}). Runs on the
+ * connection's thread. Times are {@link System#nanoTime}.
  */
 final class PermitWatch {
   /** With the timeout of a token's lookup and the TTL of its cache, this totals less than 10 s. */

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The routes by which an HTTP worker posts results and closes its stream. */
+/** The HTTP endpoints by which a remote worker posts results and closes its event stream. */
 public final class WorkRoutes implements RouteProvider {
   @Override
   public String tag() {

@@ -7,8 +7,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks on a thread that waits for a result, so that they see its transaction and security
- * context. Once that thread has left, tasks run on any thread, and must check {@link #hasLeft}.
+ * Runs tasks on the thread that waits for a cached value, so that they see its transaction and
+ * security context. Once that thread has left, tasks run on any thread, and must check {@link
+ * #hasLeft}.
  */
 final class CallerThread implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
 /**
- * Decides what the failures of one cache mean for its callers. Thread-safe.
+ * Decides whether a failed operation of a Spring cache throws or counts as a miss. Thread-safe.
  *
  * <p>After the ring was unavailable, reads are still sent, but awaited only briefly. A circuit
  * breaker would also turn the hits of the ring's healthy ranges into misses.

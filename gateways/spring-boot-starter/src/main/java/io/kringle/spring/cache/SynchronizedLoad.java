@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a method with {@code sync = true}. Runs the method whenever the cache gives this call
- * its turn, and remembers the latest run, which may still serve the caller if the cache fails.
+ * One call of a {@code @Cacheable(sync = true)} method, which loads a missing value. Runs the
+ * method whenever the cache gives this call its turn, and remembers the latest run, which may still
+ * serve the caller if the cache fails.
  */
 final class SynchronizedLoad {
   /** The loads that wait for the current thread. */

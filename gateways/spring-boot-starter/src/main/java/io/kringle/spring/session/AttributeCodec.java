@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.springframework.core.ConfigurableObjectInputStream;
 
 /**
- * Converts attributes with Java serialization, which all of Spring Security's classes support. It
+ * Converts session attributes with Java serialization, which Spring Security's classes support. It
  * instantiates only allowed classes. Thread-safe.
  */
 final class AttributeCodec {

@@ -29,9 +29,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes the records of sessions. Only a fresh id is written unconditionally, so a
- * session that has ended never returns. When a write returns, the index lists the session for as
- * long as it can live. Thread-safe; all methods block.
+ * Reads and writes HTTP sessions as records of the replicated store. Only a fresh id is written
+ * unconditionally, so a session that has ended never returns. When a write returns, the index lists
+ * the session for as long as it can live. Thread-safe; all methods block.
  */
 final class SessionRecords {
   private static final Duration MIN_CLOCK_ERROR = Duration.ofSeconds(2);

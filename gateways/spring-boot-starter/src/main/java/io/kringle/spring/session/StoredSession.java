@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The value of a session's record. Attributes stay serialized, so that an instance preserves those
- * that it cannot read. The id is a secret, and is not part of the value.
+ * The stored form of an HTTP session. Attributes stay serialized, so that an instance preserves
+ * those that it cannot read. The id is a secret, and is not part of the value.
  *
  * @param timeout zero or negative if the session never expires
  * @param principal the name of the user; empty if nobody has logged in

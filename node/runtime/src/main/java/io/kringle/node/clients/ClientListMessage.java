@@ -13,7 +13,7 @@ import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Optional;
 
-/** Messages that make clients visible to the members, and to whoever asks the members. */
+/** The messages by which client nodes report to the ring, and by which they are listed. */
 public sealed interface ClientListMessage extends Message {
   /** The maximum number of counts in a report, and of clients in a page. */
   int MAX_ITEMS = 1_000;

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports a client's profile and operations to one member, the closest to its id. Only the client
- * knows how long an operation took with all its retries, and that it failed because no leader
- * responded. Used in steps of the node.
+ * Reports a client node's name, version and latencies to the member closest to its id. Only the
+ * client knows how long an operation took with all its retries, and that it failed because no
+ * leader responded. Used in steps of the node.
  *
  * <p>Invariant: an operation is in at most one report, which routing delivers at most once. Only a
  * member that has accepted the previous report gets operations, so an outage of any length loses

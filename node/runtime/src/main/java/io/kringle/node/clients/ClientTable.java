@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The clients that report to this member. Used in steps of the node. */
+/** The latest reports of the client nodes that report here. Used in steps of the node. */
 final class ClientTable {
   /** The maximum number of entries. A full table ignores new clients. */
   static final int CAPACITY = 16_384;

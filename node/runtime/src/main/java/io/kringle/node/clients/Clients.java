@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes clients visible: a client sends reports, a member receives them, and any node can list the
- * clients of the ring. Used in steps of the node. See docs/internals/clients.md.
+ * Tracks the nodes that use the ring without storing data (clients), so that any node can list
+ * them. Used in steps of the node. See docs/internals/clients.md.
  */
 public final class Clients {
   /** With the pause, limits the share of the event loop that reports can take to about a tenth. */

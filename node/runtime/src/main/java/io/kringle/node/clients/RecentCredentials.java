@@ -8,8 +8,8 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * Remembers the tokens with which the latest messages of clients have arrived. Asking the transport
- * instead would let a client hide its token by closing its connection behind a request.
+ * Remembers the access tokens with which the latest messages of clients have arrived. Asking the
+ * transport instead would let a client hide its token by closing its connection behind a request.
  */
 public final class RecentCredentials {
   /** A request is handled soon after it has arrived, so few entries suffice. */

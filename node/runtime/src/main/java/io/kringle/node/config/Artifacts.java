@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Names the artifact to add when the settings need more than {@code kringle-client}. */
+/** Names the Maven artifact to add when the settings need more than {@code kringle-client}. */
 public final class Artifacts {
   /** The settings below {@code path} exist only with {@code artifact}. */
   private record Group(String path, String artifact) {}

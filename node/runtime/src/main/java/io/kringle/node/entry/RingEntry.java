@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Takes one instance of a node into its ring. No other code decides to found a ring.
+ * Decides whether a starting node joins an existing ring or creates a new one, and does so. No
+ * other code decides to found a ring.
  *
  * <p>Invariant: a node founds a ring only if its process knows of none that may still exist.
  */

@@ -6,8 +6,9 @@ import io.kringle.ring.membership.RememberedPeers;
 import java.util.Optional;
 
 /**
- * What a process knows of its ring. It outlasts every restart within the process, with or without a
- * data directory. The node's instances and their supervisor use it in turn.
+ * Remembers which ring a node belongs to, and its peers, while the process lives. It outlasts every
+ * restart within the process, with or without a data directory. The node's instances and their
+ * supervisor use it in turn.
  */
 public final class RingMemory {
   private volatile Optional<Id> ring;

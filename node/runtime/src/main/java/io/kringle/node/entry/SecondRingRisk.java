@@ -10,7 +10,7 @@ import io.kringle.ring.World;
 import java.util.Optional;
 
 /**
- * Warns a member whose next process may found a second ring, once its ring has another node. Such a
+ * Warns that a node is configured so that a restart could create a second, separate ring. Such a
  * member forgets its ring when it ends, and needs no other node to found one. Used in steps.
  */
 public final class SecondRingRisk implements RingListener {

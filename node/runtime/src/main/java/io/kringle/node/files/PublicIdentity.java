@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * The identity of a node in a public ring: its key, and the proof-of-work nonce from which its id
- * derives. The file {@code node.nonce} holds the nonce and the time at which the node last signed
- * its address. Not thread-safe.
+ * The identity of a node in a ring that anyone may join: its key, and the proof-of-work nonce from
+ * which its id derives. The file {@code node.nonce} holds the nonce and the time at which the node
+ * last signed its address. Not thread-safe.
  */
 final class PublicIdentity {
   private static final Logger LOG = Logs.get(PublicIdentity.class);

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Remembers in {@code unreachable.txt} that the members could not dial a node, so that it keeps its
- * role after a restart. The first line is the address, and the second the reason.
+ * Remembers in {@code unreachable.txt} that other nodes could not connect to this one, so that it
+ * keeps its role after a restart. The first line is the address, and the second the reason.
  */
 public record UnreachableFile(Path directory) {
   public Path path() {

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Determines the health of a member. A member is ready when it has joined its ring, votes in all
- * arcs that belong on it, and each of them has an established leader with a majority. After that,
- * an arc may be leaderless for the duration of an election.
+ * Determines the health and readiness of a node that stores data (a member). A member is ready when
+ * it has joined its ring, votes in all arcs that belong on it, and each of them has an established
+ * leader with a majority. After that, an arc may be leaderless for the duration of an election.
  */
 public final class MemberHealth extends HealthCheck implements RingListener {
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Takes a client into and out of its ring. A client founds no ring, starts no replica, and has
- * nothing to hand over.
+ * Connects a node that stores no data (a client) to its ring, and disconnects it. A client founds
+ * no ring, starts no replica, and has nothing to hand over.
  *
  * @param states receives each change of the node's state
  */

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes the ring independent of a stopping member, which may never return. The arcs and the layers
- * work at the same time, and share one deadline. Used in steps of the node.
+ * Hands a stopping node's work over to the other nodes, because it may never return. The arcs and
+ * the layers work at the same time, and share one deadline. Used in steps of the node.
  *
  * <p>Invariant: the work begins once, and every caller receives its outcome.
  */

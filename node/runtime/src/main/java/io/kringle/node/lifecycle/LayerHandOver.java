@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says what the layers of a leaving node still have to hand over outside the arcs.
+ * Tells what a leaving node must still hand over besides its Raft replicas, such as blobs.
  *
  * @param forced whether to accept too few copies after half of the time. The last copy of anything
  *     is never abandoned

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Takes a member into its ring, and out of it: by a stop, which ends whatever the outcome, or by a
- * leave, after whose failure the node stays. A stop cancels a leave. Used in steps of the node.
+ * Manages how a node that stores data joins, stops and permanently leaves its ring. A stop ends
+ * whatever the outcome; after a failed leave the node stays. A stop cancels a leave. Used in steps
+ * of the node.
  */
 public final class MemberLifecycle implements Lifecycle {
   private final World world;

@@ -5,7 +5,7 @@ import io.kringle.node.BackupVerifier;
 import java.util.List;
 
 /**
- * What a backup file holds.
+ * Summarizes what a backup file holds.
  *
  * @param missing the ranges that a partial backup lacks
  * @param missingBlobs the ids of the blobs whose content a partial backup lacks

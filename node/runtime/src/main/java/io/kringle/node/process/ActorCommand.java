@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that a node's actor accepts. Each runs as one step of the node. */
+/** The messages of the Akka actor that runs a node. Each runs as one step of the node. */
 sealed interface ActorCommand {
 
   /** Describes the command for the log line that reports a slow step. */

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Completes stages on the application's executor, without depending on it. The executor may be
- * busy, full or shut down, and its threads may wait for the very stages in its queue. Thread-safe.
+ * Completes futures on the application's executor, or on another thread if that is stuck. The
+ * executor may be busy, full or shut down, and its threads may wait for the very stages in its
+ * queue. Thread-safe.
  *
  * <p>A completion runs on the first thread that claims it, which is a thread of the node if
  *

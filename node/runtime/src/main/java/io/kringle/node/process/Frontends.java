@@ -17,7 +17,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Starts the front ends that are on the class path. */
+/** Starts the gateways, such as the HTTP server, that are on the class path. */
 final class Frontends {
   private Frontends() {}
 

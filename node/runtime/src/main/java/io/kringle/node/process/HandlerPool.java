@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Runs the handlers of a node. Each registration has a {@link HandlerQueue}, which limits its
- * concurrency, and {@link WorkerPool} provides a thread for every call that a lane admits.
+ * Runs the application's callbacks, such as service and task handlers, on a thread pool. Each
+ * registration has a {@link HandlerQueue}, which limits its concurrency, and {@link WorkerPool}
+ * provides a thread for every call that a lane admits.
  */
 final class HandlerPool implements Handlers {
   private static final Logger LOG = Logs.get(HandlerPool.class);

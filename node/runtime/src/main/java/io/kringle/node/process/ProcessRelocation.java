@@ -7,7 +7,7 @@ import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.PeerAuthenticator;
 import java.util.Optional;
 
-/** Decides which other ids a real node may take, from its settings and its credentials. */
+/** Decides whether a real node's settings and certificate allow it to change its id. */
 record ProcessRelocation(NodeConfig config, ProcessNodeFactory instances) implements Relocation {
 
   @Override

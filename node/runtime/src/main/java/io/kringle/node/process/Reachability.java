@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * Decides the role of a node that the members cannot dial ({@code kringle.nat.when-unreachable}). A
+ * Decides what a node does if others cannot connect to it ({@code kringle.nat.when-unreachable}). A
  * node with replicas never becomes a client, because its replica groups count on it.
  */
 final class Reachability {

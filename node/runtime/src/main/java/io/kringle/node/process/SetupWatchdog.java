@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.slf4j.Logger;
 
 /**
- * Ends a deadlock between the application's setup and the operations that are held back until it
- * has returned.
+ * Ends a deadlock in which the application's start-up code waits for an operation that the node
+ * holds back until that code has returned.
  *
  * <p>The node cannot refuse a wait that goes through a latch, another thread or a future of another
  * class. It cannot limit the setup either, which may just be slow, as in a large Spring

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Timers that need neither the event loop nor an executor of the application, and the detection of
- * threads that a stopping node would wait for in vain.
+ * Bounds how long a stopping node waits for the application, with timers that need no event loop or
+ * executor, and detects threads that it would wait for in vain.
  */
 final class StopTimers {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Gives the protocols of a real node the system's name service; {@code steps} runs answers. */
+/** Resolves host names for a real node with the system's DNS; {@code steps} runs the answers. */
 record SystemResolver(Executor steps) implements HostResolver {
 
   @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 
-/** Moves the {@link InitialTokens} from the data directory of a node into its ring. */
+/** Stores a new ring's first access tokens ({@link InitialTokens}) from a file in the ring. */
 public final class InitialTokenImport {
   private static final Logger LOG = Logs.get(InitialTokenImport.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Implements {@link TokenService} for the front ends of a running node. */
+/** Implements {@link TokenService}, by which a node's gateways verify access tokens. */
 public record LiveTokens(
     NodeContext context, GatewayCallers callers, Supplier<List<PublicKey>> trusted)
     implements TokenService, FeatureRuntime {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Verifies claims of access tokens: a member reads the token, and a client asks a member. Only a
+ * Verifies an access token: a node that stores data reads it, and a client asks such a node. Only a
  * linearizable read says that a token is absent, so an outage is a failure, never a rejection.
  * Called in steps of the node.
  */

@@ -3,8 +3,8 @@ package io.kringle.node.spi;
 import java.util.Optional;
 
 /**
- * An item of a replicated collection that promises the content of a blob. A backup with blobs is
- * complete only if it has the content for each such item.
+ * A stored item that refers to a blob (a large file), whose content a backup must include. A backup
+ * with blobs is complete only if it has the content for each such item.
  */
 public interface BlobReference {
   /** Returns the id of the blob; empty if applications cannot see the blob yet. */

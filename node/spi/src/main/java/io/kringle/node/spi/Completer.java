@@ -2,7 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.spi.InternalThread;
 
-/** Chooses the threads on which the callbacks of stages run. */
+/** Chooses the threads on which the callbacks of the Java API's futures run. */
 @FunctionalInterface
 public interface Completer {
   /** Completes each stage on the calling thread. */

@@ -2,7 +2,7 @@ package io.kringle.node.spi;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts the completions that wait for a thread, each of which holds a result. Thread-safe. */
+/** Counts the completed futures whose callbacks still wait for a thread. Thread-safe. */
 final class CountingCompleter implements Completer {
   private final Completer threads;
   private final AtomicInteger waiting = new AtomicInteger();

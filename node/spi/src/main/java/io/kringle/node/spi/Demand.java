@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals that a thread is blocked on the result of a call, or on a stage derived from it, or that
+ * Signals that a thread is blocked on the future of an API call, or on one derived from it, or that
  * the caller has cancelled one of them. A call and its derived stages share one instance.
  * Thread-safe.
  */

@@ -10,9 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Expresses every method of a stage through the two ways in which {@link ApiFuture} derives one.
- */
+/** Implements all {@code CompletionStage} methods of {@link ApiFuture} through two primitives. */
 abstract class ForwardingStage<T> implements KringleFuture<T> {
 
   /** Returns the future that has the outcome first. */

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the application's code. Thread-safe. Exceptions are logged.
+ * Runs the application's callbacks, such as service and task handlers, for a node. Thread-safe.
+ * Exceptions are logged.
  *
  * <p>Each registration, such as a service, a worker or a subscriber, has its own executor with its
  * own concurrency limit. A call within that limit gets a thread at once, so no registration can

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects what the layers of a node contribute to its {@link Health}, one line for each finding.
- * Each line ends with the code of its {@link Finding}. Used within one step.
+ * Collects the problems that the protocols of a node contribute to its {@link Health}. Each line
+ * ends with the code of its {@link Finding}. Used within one step.
  */
 public final class HealthReport {
   private static final int MAX_SIMILAR = 15;

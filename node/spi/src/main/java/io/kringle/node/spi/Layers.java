@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The layers of all features of a node, in the order of the features. Used in steps of the node.
+ * Holds the protocol code of all features (store, topics, ...) of a node, in their order. Used in
+ * steps of the node.
  */
 public record Layers(List<Layer> all) {
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Takes a node into and out of its ring. Members and clients have an implementation each. Called in
- * steps of the node. Callbacks are called once, in a step.
+ * Manages how a node joins, stops and leaves its ring. Members and clients have an implementation
+ * each. Called in steps of the node. Callbacks are called once, in a step.
  */
 public interface Lifecycle {
   /**

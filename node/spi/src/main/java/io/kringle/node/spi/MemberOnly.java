@@ -7,8 +7,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Refuses the methods of the Java API that only a member offers. A node that no other can reach may
- * become a client while it starts, so the role is that of the current instance. Thread-safe.
+ * Refuses, on a client node, the API methods that only nodes that store data offer. A node that no
+ * other can reach may become a client while it starts, so the role is that of the current instance.
+ * Thread-safe.
  */
 public final class MemberOnly {
   private volatile boolean isClient;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts operations by name, outcome and latency bucket, until they are taken. Thread-safe.
+ * Counts API operations by name, outcome and latency bucket, until they are reported. Thread-safe.
  *
  * <p>The mean latency of a bucket lies in that bucket. A timer that records the mean for each
  * operation thus gets the same histogram and the same sum as from the operations themselves.

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links a {@link NodeFuture} to the operations before it whose results must be closed, so that a
- * caller who stops waiting leaves nothing behind. Thread-safe.
+ * Closes the results that a {@link NodeFuture} depends on, such as a lease, if its caller stops
+ * waiting for them. Thread-safe.
  */
 sealed interface Ownership {
 

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expresses the variants of a stage's methods through their general forms. The JDK implements each
- * variant separately, which would bypass the overrides of {@link NodeFuture}.
+ * Implements the variants of {@code CompletionStage} methods through their general forms. The JDK
+ * implements each variant separately, which would bypass the overrides of {@link NodeFuture}.
  */
 abstract class StageVariants<T> extends CompletableFuture<T> {
   @Override

@@ -3,8 +3,8 @@ package io.kringle.storage.memory;
 import java.util.Arrays;
 
 /**
- * Holds values by ascending number, in arrays. Adding the highest number and removing the lowest
- * take constant amortized time; other changes move the later values.
+ * Holds the numbered items of an append-only log in memory, in arrays. Adding the highest number
+ * and removing the lowest take constant amortized time; other changes move the later values.
  */
 final class ItemQueue {
   private static final byte[] REMOVED = {};

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds the reads of a dry run that miss the cache. A read that misses finds nothing and the run
- * goes on, so that independent misses can be loaded concurrently.
+ * Finds out which reads of an operation would have to wait for the disk, in a dry run. A read that
+ * misses finds nothing and the run goes on, so that independent misses can be loaded concurrently.
  */
 public final class CacheProbe implements StorageReader {
   /** A miss in the key index loads this many keys, because its visitor cannot leave its thread. */

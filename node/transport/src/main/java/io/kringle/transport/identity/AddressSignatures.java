@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * Signs and verifies node addresses in a public ring. A proof is self-contained: public key (32
- * bytes), nonce (8), signature (64).
+ * Signs and verifies node addresses, in a ring that any machine may join. A proof is
+ * self-contained: public key (32 bytes), nonce (8), signature (64).
  *
  * <p>The signed bytes are {@value #PURPOSE}, id (20), incarnation (8), since (8), port (4), host
  * (UTF-8).

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A secret that admits any number of members: a key, its certificate from the ring key, and the
- * certificates of the trusted ring keys. Each member signs a certificate for its own key with it.
+ * A secret file that lets any number of nodes join a ring: a key, its certificate from the ring's
+ * CA, and the certificates of the trusted CAs. Each member signs a certificate for its own key with
+ * it.
  *
  * <p>The group's certificate is not that of an authority, like the issuer of a proxy certificate
  * (RFC 3820). So it cannot create further issuers, and no HTTPS client accepts what it signs. Nodes

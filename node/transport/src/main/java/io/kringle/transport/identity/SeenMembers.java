@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The latest certificate chains that members have shown to a client, valid or not. A client has no
- * certificate of its own on which it could try a changed ring certificate. Thread-safe.
+ * The latest certificate chains that the ring's servers have shown to a client, valid or not. A
+ * client has no certificate of its own on which it could try a changed ring certificate.
+ * Thread-safe.
  */
 final class SeenMembers {
   /** At this number, the chain that was shown longest ago is dropped. */

@@ -5,8 +5,9 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 
 /**
- * A relay's permission to splice two connections. Both tickets of a circuit yield the same object.
- * {@link #pauseNanos} is confined to the thread that copies the bytes.
+ * A relay's permission to forward bytes between two nodes that cannot connect directly. Both
+ * tickets of a circuit yield the same object. {@link #pauseNanos} is confined to the thread that
+ * copies the bytes.
  */
 public final class Circuit {
   /** The lifetime of a ticket, and the timeout for the second end to connect. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Accounts for the circuits of a relay and their one-time tickets. A circuit counts against its
- * caller alone, so that nobody can use up another node's share.
+ * Limits and tracks the connections that a node relays for others, and their one-time tickets. A
+ * circuit counts against its caller alone, so that nobody can use up another node's share.
  */
 final class Circuits {
   /**

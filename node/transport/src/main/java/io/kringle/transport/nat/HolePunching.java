@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Replaces relayed paths by TCP simultaneous open (Ford, Srisuresh, Kegel 2005). The lower id
- * measures the round trip through the relay and makes both sides dial at the same moment, as in
- * libp2p's DCUtR.
+ * Replaces a relayed connection by a direct one through NATs, with TCP simultaneous open (Ford,
+ * Srisuresh, Kegel 2005). The lower id measures the round trip through the relay and makes both
+ * sides dial at the same moment, as in libp2p's DCUtR.
  */
 final class HolePunching {
   private static final int MAX_PEERS = 1024;

@@ -7,7 +7,7 @@ import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * Settings for reaching nodes that cannot be dialled.
+ * Settings for reaching nodes that accept no connections, such as those behind a NAT.
  *
  * @param requestTimeout how long a node waits for a member's response
  * @param connectTimeout how long a node looks for a path to a peer

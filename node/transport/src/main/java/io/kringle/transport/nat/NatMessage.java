@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages that find nodes without an address, and set up connections to them. */
+/** The messages that find nodes behind a NAT, and set up connections to them. */
 public sealed interface NatMessage extends Links.DirectMessage {
   /** The maximum number of addresses that a node can ask another to dial. */
   int MAX_ADDRESSES = 6;

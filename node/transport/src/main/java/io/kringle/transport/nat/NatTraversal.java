@@ -28,8 +28,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Finds and connects nodes that cannot be dialled, and relays for them. Each node has one. It sends
- * nothing and sets no timer in a ring whose nodes can all be dialled. Not thread-safe.
+ * Finds and connects to nodes behind a NAT or firewall, and relays their traffic. Each node has
+ * one. It sends nothing and sets no timer in a ring whose nodes can all be dialled. Not
+ * thread-safe.
  *
  * <p>At most 1 024 lookups and 1 024 connection attempts run at once; more fail with {@code
  * OVERLOADED}.

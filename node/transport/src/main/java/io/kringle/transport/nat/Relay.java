@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serves the requests that other nodes make of a member: lookups, reservations, calls, and checks
- * of their address. Each peer may make 100 requests a second, after a burst of 400.
+ * Helps nodes behind a NAT: looks them up, relays their connections, and checks their addresses.
+ * Each peer may make 100 requests a second, after a burst of 400.
  */
 final class Relay {
   private static final int RATE = 100;

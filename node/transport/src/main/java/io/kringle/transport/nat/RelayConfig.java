@@ -7,7 +7,7 @@ import static io.kringle.common.SettingRules.requirePositive;
 import io.kringle.common.settings.SettingsReader;
 
 /**
- * Limits on what a member does for nodes that cannot be dialled.
+ * Limits the traffic that a node relays for nodes behind a NAT.
  *
  * @param maxReservations the nodes that can be found and called through this member
  * @param maxCircuits the connections that it relays; 0 turns relaying off

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Keeps a node that cannot be dialled findable, with reservations at the two members closest to its
- * id that accept one. When one of them fails, the other already serves.
+ * Keeps a node behind a NAT findable, by registering it at the two relays closest to its id that
+ * accept it. When one of them fails, the other already serves.
  */
 final class Reservations {
   private static final int WANTED = 2;

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Shows the connections of a TCP transport to the protocols. Keeps the hints for the {@value
- * #MAX_HINTED} peers that were most recently used.
+ * Tells the protocols which peers the TCP transport is connected to, and takes address hints. Keeps
+ * the hints for the {@value #MAX_HINTED} peers that were most recently used.
  */
 final class OpenLinks implements Links {
   private static final int MAX_HINTED = 4_096;

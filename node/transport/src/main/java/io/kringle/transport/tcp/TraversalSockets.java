@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the connections that {@link NatTraversal} asks for. Each begins with a {@link Preamble} in
- * both directions, and continues with TLS and the ordinary handshake. Confined to the event loop.
+ * Opens the direct, hole-punched and relayed connections that {@link NatTraversal} asks for. Each
+ * begins with a {@link Preamble} in both directions, and continues with TLS and the ordinary
+ * handshake. Confined to the event loop.
  *
  * <p>Bound: {@link TcpConfig.Limits#maxHandshakes} attempts wait for a preamble; more fail.
  */

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Connects the transport of a client to its {@link TunnelClient}, and that of a member to its
- * {@link TunnelServer}. Until it is enabled, every dial is an ordinary one. Confined to the event
- * loop.
+ * Lets clients reach every node through one address, such as a load balancer, by connecting the
+ * transport to its {@link TunnelClient} or {@link TunnelServer}. Until it is enabled, every dial is
+ * an ordinary one. Confined to the event loop.
  */
 final class Tunnels {
   /** A tunnel often has a passing cause, such as a member's new address. */

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Publishes a dead letter to its original topic again. A client has a member do that, because its
- * token may permit publishing without reading.
+ * Publishes a message from a dead-letter topic to its original topic again. A client has a member
+ * do that, because its token may permit publishing without reading.
  */
 public record Republisher(TopicsContext context, TopicOperations topics, TopicIndex index) {
   /** The read of the dead letter, the transfer of its chunks, and the publication. */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects subscribers' responses to an anycast or manycast, and derives the sender's result. */
+/** Collects the responses to a message for one or a few subscribers, and derives its result. */
 public final class AnycastOutcome {
   private final String topic;
   private final int wanted;

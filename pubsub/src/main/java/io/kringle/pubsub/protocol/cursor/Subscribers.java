@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local subscribers of one topic. A subscriber is confirmed once the node is connected to the
- * root and the start position is known. From then on, its {@link TopicCursor} misses nothing.
+ * Holds this node's subscribers of one topic. A subscriber is confirmed once the node is connected
+ * to the root and the start position is known. From then on, its {@link TopicCursor} misses
+ * nothing.
  */
 public final class Subscribers {
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a client from committing a position that its topic has not reached, which would make the
+ * Keeps a client from committing an offset that its topic has not reached, which would make the
  * next subscriber skip the messages up to there. Runs on the leader of the subscription's ledger,
  * and asks the leader of the topic. A position that was reached stays reached, so the response
  * cannot become stale.

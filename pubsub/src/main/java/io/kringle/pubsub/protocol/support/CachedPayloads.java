@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts the payloads that a node's topics and consumer groups keep in memory as a cache in its
- * {@link LeaderMemory}. A dropped payload is read from the topic again.
+ * Counts the message payloads that a node caches for topics against its {@link LeaderMemory}. A
+ * dropped payload is read from the topic again.
  */
 public final class CachedPayloads {
   /** The assumed heap around one payload. */

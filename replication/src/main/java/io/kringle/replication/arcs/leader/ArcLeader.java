@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves the requests to an arc while this node is its Raft leader, for one term. It decides when a
- * write may be proposed and when a read is current, and leaves the meaning of both to its {@link
- * LeaderDuty duties}.
+ * Serves the requests to a key range (arc) while this node is its Raft leader, for one term. It
+ * decides when a write may be proposed and when a read is current, and leaves the meaning of both
+ * to its {@link LeaderDuty duties}.
  */
 public final class ArcLeader {
   public final Replica replica;

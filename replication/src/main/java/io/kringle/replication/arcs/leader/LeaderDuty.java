@@ -7,8 +7,8 @@ import io.kringle.replication.raft.WriteBuffer;
 import java.util.List;
 
 /**
- * The work of an arc's leader for one kind of data, during one term. The leader calls its duties in
- * the order of their registration.
+ * A plug-in of a Raft leader that serves one kind of data, such as records, for one term. The
+ * leader calls its duties in the order of their registration.
  */
 public interface LeaderDuty {
   /** Called for applied entries, before their callers get the replies. */

@@ -21,9 +21,10 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Adapts an arc's Raft group to the ring, so that the arc's owner leads and its nearest neighbours
- * in other zones hold the replicas. Each step is one log entry that is safe by itself, and the next
- * follows its commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
+ * Changes the members of a key range's Raft group as nodes join and leave, so that the range's
+ * owner leads and its nearest neighbours in other zones hold the replicas. Each step is one log
+ * entry that is safe by itself, and the next follows its commit (Ongaro 2014, chapter 4). This
+ * class splits arcs; {@code Merger} merges them.
  */
 public final class MembershipChanger implements Leadership.Placement {
   private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Computes which nodes should hold an arc's replicas, from the nearby nodes in clockwise order.
- * Dead members that are expected back keep their position; leaving nodes are excluded.
+ * Computes which nodes should hold the replicas of a key range (arc), from the nearby nodes in
+ * clockwise order. Dead members that are expected back keep their position; leaving nodes are
+ * excluded.
  *
  * <p>The candidates for an arc are its owner and the owner's leaves. Another node sees only some of
  * them, and draws no conclusion that an unseen candidate could change.

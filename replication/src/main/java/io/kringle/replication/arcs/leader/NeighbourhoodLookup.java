@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Finds the nodes near the start of an arc, so that its leader can place the replicas. The leader's
- * leaf set has them, unless so many nodes have joined that it no longer includes the owner, or
- * zones call for a replica beyond it. Then the leader requests the owner's leaf set, and the owner
- * learns which leader to name to callers.
+ * Finds the nodes near the start of a key range (arc), so that its leader can place replicas. The
+ * leader's leaf set has them, unless so many nodes have joined that it no longer includes the
+ * owner, or zones call for a replica beyond it. Then the leader requests the owner's leaf set, and
+ * the owner learns which leader to name to callers.
  *
  * <p>Invariant: one request at a time, and none within {@link #FRESH} of the last request or reply.
  */

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Shows all rows of an arc to the leader's duties, in chunks, after its election and then
- * periodically. So they find their cleanup work and their deadlines.
+ * Scans all stored rows of a key range in chunks, for the Raft leader's background work, after its
+ * election and then periodically. So they find their cleanup work and their deadlines.
  */
 public final class Sweeper {
   private static final int CHUNK_BYTES = 64 * 1024;

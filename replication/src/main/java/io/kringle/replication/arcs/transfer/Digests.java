@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Hashes an arc's records, so that its replicas can be compared (anti-entropy). The arc is divided
- * into 33 to 64 equal parts, and each digest is the sum of the record hashes in one part. A
- * difference identifies the part to repair.
+ * Hashes the records of a key range (arc), so that replicas can be compared (anti-entropy). The arc
+ * is divided into 33 to 64 equal parts, and each digest is the sum of the record hashes in one
+ * part. A difference identifies the part to repair.
  */
 public final class Digests {
   /** The digest of a part with a corrupt record. */

@@ -17,10 +17,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * Installs a snapshot of an arc's records. The sender keeps applying while it reads, so the
- * snapshot is fuzzy: each record's index shows which entries it reflects, and the log after the
- * snapshot's index does the rest. A replica leads only with every committed entry in its log, hence
- * never with a partial state.
+ * Installs a Raft snapshot of the records of a key range. The sender keeps applying while it reads,
+ * so the snapshot is fuzzy: each record's index shows which entries it reflects, and the log after
+ * the snapshot's index does the rest. A replica leads only with every committed entry in its log,
+ * hence never with a partial state.
  *
  * <p>Records arrive in order, and the last key is persisted with each chunk. The next leader, or
  * this replica after a restart, resumes from there.

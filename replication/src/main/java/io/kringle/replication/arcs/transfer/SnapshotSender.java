@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends a snapshot of an arc to another replica, in chunks of current records in key order. The log
+ * Sends a Raft snapshot of a key range to another replica, in chunks of current records. The log
  * after {@code index} follows.
  *
  * <p>The receiver answers the offer and each chunk with its position. So a transfer resumes after a

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The persistent metadata of a replica, stored beside its log and records.
+ * The persistent metadata of a Raft replica, stored beside its log and records.
  *
  * @param configuration as of {@code applied}; later ones are in the log
  * @param term the current term

@@ -3,7 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.common.Bytes;
 import java.nio.ByteBuffer;
 
-/** The stored form of a collection's clock, which continues across a backup and restore. */
+/** The stored clock of a feature's replicated data, which continues across backup and restore. */
 public final class CollectionClock {
   /**
    * The key of the hidden item that holds the offset of a restored collection's clock from its

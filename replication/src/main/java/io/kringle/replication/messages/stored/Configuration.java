@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Defines an arc's Raft group: its range of ids, and the nodes that belong to it. Each change is
- * one log entry, and increments the generation.
+ * Defines a Raft group: its range of ids (arc), and the nodes that belong to it. Each change is one
+ * log entry, and increments the generation.
  *
  * <p>Invariant: no id occurs twice among voters and learners, so a node with a new disk is never a
  * member beside its former self.

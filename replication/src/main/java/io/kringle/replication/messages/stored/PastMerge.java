@@ -5,7 +5,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 
 /**
- * Describes a completed merge of two adjacent arcs, for replicas that missed it.
+ * Describes a completed merge of two adjacent key ranges (arcs), for replicas that missed it.
  *
  * @param left number of the first arc, whose log committed the merge
  * @param right number of the second arc

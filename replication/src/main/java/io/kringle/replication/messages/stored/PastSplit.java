@@ -4,7 +4,7 @@ import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
 
 /**
- * Describes a completed split of an arc, for replicas that missed it.
+ * Describes a completed split of a key range (arc), for replicas that missed it.
  *
  * @param index of its log entry, whose term is {@code term}
  * @param half the first configuration of the new arc

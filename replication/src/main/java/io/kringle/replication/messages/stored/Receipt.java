@@ -6,7 +6,7 @@ import io.kringle.common.access.Grant;
 import io.kringle.ring.Message;
 
 /**
- * The stored result of a session's latest command to a collection.
+ * The stored result of a caller's latest command to a replicated service, to answer its retry.
  *
  * @param time when the command ran, by the collection's clock
  * @param response the encoded response or rejection

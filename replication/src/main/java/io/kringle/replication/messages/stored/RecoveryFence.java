@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A marker that shuts out an arc's former replicas after a forced recovery. They may return, even
- * as a majority, and discard the arc as soon as they learn of the fence. Arcs that are split off
- * inherit it.
+ * A marker that shuts out the former replicas of a key range (arc) after a forced recovery. They
+ * may return, even as a majority, and discard the arc as soon as they learn of the fence. Arcs that
+ * are split off inherit it.
  *
  * <p>A generation has three parts: the number of recoveries (11 bits); a random number drawn at the
  * last recovery (20 bits), which decides between two independent recoveries; and the changes since

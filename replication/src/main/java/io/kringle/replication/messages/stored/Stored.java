@@ -4,8 +4,8 @@ import io.kringle.common.Bytes;
 import io.kringle.ring.Message;
 
 /**
- * A value that a replica stores: a key-value record, or part of an append-only log or of a
- * collection.
+ * A value that a replica stores: a key-value record, or part of an append-only log or of a sorted
+ * map (collection).
  */
 public sealed interface Stored extends Message
     permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {

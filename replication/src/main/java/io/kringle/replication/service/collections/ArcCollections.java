@@ -33,9 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Reads and changes the collections of an arc at its leader, and passes requests to their handlers.
- */
+/** Reads and changes the replicated sorted maps (collections) of a key range, at its leader. */
 public final class ArcCollections {
   private static final int MAX_CACHED_CLOCKS = 4_096;
 

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes collections of one arc in batches, without reading their items. The first change stores a
- * marker, and the last one removes it. A leader that finds the marker continues the deletion, so no
- * handler ever sees a part of a collection.
+ * Deletes replicated sorted maps (collections) in batches, without reading their items. The first
+ * change stores a marker, and the last one removes it. A leader that finds the marker continues the
+ * deletion, so no handler ever sees a part of a collection.
  */
 final class CollectionEraser {
   /** The key of the marker. No handler may write it. */

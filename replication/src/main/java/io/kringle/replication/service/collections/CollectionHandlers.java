@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Holds this node's request handlers for replicated collections, at most one per kind. */
+/** Holds the request handler of each feature that uses replicated sorted maps (collections). */
 public final class CollectionHandlers {
   private static final int FRAMES_TO_CHANGE = 256;
   private static final int FRAMES_TO_SUSPEND = 2_048;

@@ -14,7 +14,10 @@ import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 
-/** Applies changes of collections. The leader has decided them, so this only stores their items. */
+/**
+ * Applies Raft log entries to replicated sorted maps (collections). The leader has decided them, so
+ * this only stores their items.
+ */
 final class CollectionMachine implements StateMachine {
   private final WriteBuffer buffer;
 

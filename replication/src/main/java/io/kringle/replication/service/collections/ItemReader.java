@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the stored items of this node's collections. During a dry run it reads only what is in
- * memory, so a handler names the items of a step by calling the code that will read them.
+ * Reads the items of replicated sorted maps (collections) from this node's storage. During a dry
+ * run it reads only what is in memory, so a handler names the items of a step by calling the code
+ * that will read them.
  */
 public final class ItemReader {
 

@@ -1,6 +1,6 @@
 package io.kringle.replication.service.collections;
 
-/** Presents an {@link Error} of a collection's handler to the code that reports exceptions. */
+/** Wraps an {@link Error} of a replicated service's handler, to report it as an exception. */
 final class ServiceError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Suspends the collections of one arc whose handlers fail, for one leader term. A suspension
- * changes no item. It ends after a pause, and the handler then starts again from the items; so a
- * fault lasts only as long as its cause.
+ * Takes a replicated service's data (a collection) out of service for a while if its code throws. A
+ * suspension changes no item. It ends after a pause, and the handler then starts again from the
+ * items; so a fault lasts only as long as its cause.
  *
  * <p>Invariant: a collection resumes only when none of its changes is pending, because the new
  * state of its handler would not see them.

@@ -9,7 +9,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The pages of a customer who has logged in. All instances share the customer's session. */
+/** The sample shop's pages for a logged-in customer. All instances share the customer's session. */
 @RestController
 class Account {
   record Wish(int amount) implements Serializable {}

@@ -1,6 +1,6 @@
 package io.kringle.blobs.http;
 
-/** The path templates of the routes of blobs, which the command line uses too. */
+/** The URL paths of the HTTP API of blobs, which the command line uses too. */
 public final class BlobPaths {
   public static final String BLOBS = "/v1/blobs";
   public static final String BLOB = BLOBS + "/{blob}";

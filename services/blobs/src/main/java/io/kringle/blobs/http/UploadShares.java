@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the uploads of one token from filling the disk of the gateway's node, where they lie before
- * any holder can refuse them. Thread-safe.
+ * Keeps the blob uploads of one access token from filling the disk of the node that receives them,
+ * before any node that is to store them can refuse. Thread-safe.
  */
 final class UploadShares {
   private static final int BYTES_PER_CHECK = 1 << 20;

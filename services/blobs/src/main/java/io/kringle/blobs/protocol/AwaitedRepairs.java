@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.BitSet;
 
 /**
- * Keeps a member that has started without copies from becoming ready while nearby blobs lack
- * copies, whichever node is to make them. So the next stop of a rolling replacement finds every
- * blob complete, and has nothing to copy within its timeout.
+ * Delays the readiness of a new node while nearby blobs have too few copies, whichever node is to
+ * make them. So the next stop of a rolling replacement finds every blob complete, and has nothing
+ * to copy within its timeout.
  *
  * <p>Invariant: a shard that has once been complete is not awaited again, so the wait ends although
  * puts and changes of leaders continue.

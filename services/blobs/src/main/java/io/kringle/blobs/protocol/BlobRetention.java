@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which of this node's copies in one shard are deleted. A copy of a blob about which the
- * catalog knows nothing is <i>unlisted</i>, and is kept: the catalog may have lost its entry, or
- * await a restore. Only a provisional copy is deleted then, because no put succeeds before a
- * majority of its holders have removed that mark.
+ * Decides which of this node's blob copies are deleted, for one shard of the blob catalog. A copy
+ * of a blob about which the catalog knows nothing is <i>unlisted</i>, and is kept: the catalog may
+ * have lost its entry, or await a restore. Only a provisional copy is deleted then, because no put
+ * succeeds before a majority of its holders have removed that mark.
  */
 final class BlobRetention {
   /** Counted in the uptime of this node, so that neither a restart nor its clock can shorten it. */

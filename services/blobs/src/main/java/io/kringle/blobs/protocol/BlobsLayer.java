@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Implements the control protocols of blobs on one node: the catalog, the tracker, and the reports
- * that keep the node's copies in line with the catalog. It moves no pieces.
+ * Implements blob storage on one node, except for the transfer of bytes: the index of blobs
+ * (catalog), peer discovery (tracker), and the reports of the node's copies. It moves no pieces.
  */
 public final class BlobsLayer implements Layer, RingListener {
   private final LayerContext node;

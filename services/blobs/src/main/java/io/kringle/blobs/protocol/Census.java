@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Sorts the visible blobs by what they lack. It is computed for each query, and counts only
- * confirmed copies, so that it is never better than the leader's knowledge.
+ * Counts the blobs that are unavailable or have too few copies, for health and metrics. It is
+ * computed for each query, and counts only confirmed copies, so that it is never better than the
+ * leader's knowledge.
  */
 final class Census {
   private final List<BlobId> withoutCopy = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.kringle.blobs.protocol;
 
-/** The change that a response of the catalog requires of a local copy. */
+/** What the blob catalog tells a node to do with its copy of a blob, such as keep or delete it. */
 public enum CopyChange {
   /** Removes the provisional mark. */
   ESTABLISH,

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides which nodes keep the durable copies of one blob, from the reports that the catalog's
- * leader has received in its term. All times are those of {@link World#now}.
+ * Decides which nodes keep the copies of one blob, from the reports that the leader of the blob
+ * catalog has received in its term. All times are those of {@link World#now}.
  */
 final class CopyPlacement {
   /** The timeout for a node's report while its copy is awaited. */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Divides the disk of a holder among the tokens that have created its durable copies. A put gets a
+ * Divides a node's disk space for blobs among the access tokens that have stored them. A put gets a
  * copy only if its token then holds less than three times what is left. Repairs are counted, but
  * never refused. Nothing is stored here: the catalog repeats its assignments after a restart.
  */

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps the names in the entries of one shard up to date, during one term of its leader. It is told
- * only which name to look at, and reads the name itself.
+ * Keeps each blob's list of names up to date, in one shard of the blob catalog for one term. It is
+ * told only which name to look at, and reads the name itself.
  *
  * <p>Invariant: one operation runs for each blob at a time. So an entry never goes back to an older
  * state of a name, however late a request arrives.

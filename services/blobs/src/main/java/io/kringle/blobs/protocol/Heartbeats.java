@@ -12,8 +12,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Renews this node's reports with one request for each arc, however many shards and blobs the arc
- * has. It learns from the responses where the arcs end.
+ * Tells the blob catalog periodically that this node still has its copies, with one request for
+ * each key range (arc). It learns from the responses where the arcs end.
  */
 final class Heartbeats {
   private final CatalogClient catalog;

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Serves the names of one shard, during one term of its leader.
+ * Maps the names of blobs to their ids, in one shard of the blob catalog for one term.
  *
  * <p>Invariant: if the entry of a blob disagrees with a name, the name lists that blob as stale.
  * The move of a name and that note are one change. The leader then asks the stale entries to

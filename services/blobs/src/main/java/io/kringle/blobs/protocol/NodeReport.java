@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The sum of the reports that one run of a node has sent to a shard's current leader. */
+/** The blob copies that one node has reported to a catalog shard's leader since it started. */
 final class NodeReport {
   final long session;
   final Map<BlobId, Copy> copies = new LinkedHashMap<>();

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the copies that each node has reported to one shard, during one term of its leader, so that
- * a node need only send changes and heartbeats.
+ * Keeps the blob copies that each node has reported to one catalog shard, during one term of its
+ * leader, so that a node need only send changes and heartbeats.
  */
 final class NodeReports {
   /** A node that returns after this time sends a full report. */

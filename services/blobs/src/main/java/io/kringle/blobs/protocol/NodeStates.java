@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Tells the catalog's leader which nodes belong to the ring, are there, and intend to stay. */
+/** Tracks which nodes are alive and not leaving, and so can be trusted with copies of blobs. */
 final class NodeStates {
   /** How long a dead or stopped node counts as a member if it is no longer the voter of an arc. */
   private static final long MEMBERSHIP = Duration.ofMinutes(5).toNanos();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps what the holders of one blob have reported to the catalog's leader in its term. */
+/** Keeps what the nodes that store one blob have reported about their copies in this term. */
 final class Observations {
   private final World world;
   private final NodeStates nodes;

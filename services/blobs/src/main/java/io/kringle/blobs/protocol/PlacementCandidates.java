@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The nodes that may keep the durable copies of a blob: the owner of its id, and the owner's
- * leaves.
+ * The nodes that may store the copies of a blob: the owner of its id, and its neighbours.
  *
  * @param nodes nearest first
  * @param zones the zone of each node

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs the puts of this node. Each callback runs once, in a later step. */
+/** Replicates the blobs uploaded here. Each callback runs once, in a later step. */
 public final class PutClient {
   private final LayerContext node;
   private final CatalogClient catalog;

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes other nodes download a blob or establish their copies, asks them which pieces they have,
- * and serves these requests.
+ * Asks other nodes to download or keep a blob, or which pieces they have, and serves the same
+ * requests from them.
  */
 public final class RemoteCopies {
   /** The maximum delay of a node's response while it is downloading. */

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares the reports of nodes with one shard of the catalog, during one term of its leader. It
- * looks only at the blobs that have changed on either side, and at those on which they differ.
+ * Compares the blob copies that nodes report with one shard of the catalog, for one term. It looks
+ * only at the blobs that have changed on either side, and at those on which they differ.
  */
 final class ReportHandler {
   private final CatalogTable table;

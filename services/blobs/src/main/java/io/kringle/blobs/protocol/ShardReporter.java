@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reports the changes of this node's copies to one shard of the catalog, and follows the
- * instructions in each response: keep a durable copy, turn it into cache, or delete it.
+ * Reports the changes of this node's blob copies to one shard of the catalog, and follows the
+ * instructions in each response: keep a copy, turn it into cache, or delete it.
  *
  * <p>Invariant: one round of listing, reporting and discarding runs at a time. So instructions
  * apply in the order of the shard's changes, and nothing is discarded without a response.

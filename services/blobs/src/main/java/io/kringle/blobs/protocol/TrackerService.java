@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Serves as the tracker of the blobs whose ids this node owns, and announces this node to the
- * trackers of other blobs.
+ * Tells nodes which peers have a blob, like a BitTorrent tracker, for the blobs whose ids this node
+ * owns, and announces this node to other trackers.
  */
 public final class TrackerService {
   private static final int MAX_ENTRIES = 100_000;

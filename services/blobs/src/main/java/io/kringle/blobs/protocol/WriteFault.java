@@ -3,7 +3,7 @@ package io.kringle.blobs.protocol;
 import io.kringle.Finding;
 import io.kringle.KringleException;
 
-/** Says why the disk of a node takes no blob at all, in health and in errors alike. */
+/** Words the problem of a disk that cannot store any blob, for health reports and errors. */
 public record WriteFault(KringleException cause) {
   private boolean isFull() {
     return cause.kind() == KringleException.Kind.NO_SPACE;

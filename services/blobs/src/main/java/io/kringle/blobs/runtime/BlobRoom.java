@@ -2,7 +2,7 @@ package io.kringle.blobs.runtime;
 
 import java.util.concurrent.CompletionStage;
 
-/** Measures the disk of a node for its gateway. Thread-safe. */
+/** Tells the HTTP gateway how much disk space this node has for blobs. Thread-safe. */
 public interface BlobRoom {
   /** Returns the bytes that further blobs can take; negative if the disk is fuller than that. */
   CompletionStage<Long> room();

@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Lets the protocol use a {@link BlobEngine}, by passing each result into a step of the node. */
+/** Gives the blob protocol access to a {@link BlobEngine}, with results on the event loop. */
 record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
 
   @Override

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Takes a put from the copy of its content on this node's disk to its durable copies. Thread-safe.
+ * Completes the upload of a blob, from the copy on this node's disk to the replicated copies.
+ * Thread-safe.
  *
  * @param reportCopies makes the node report the changes of its copies
  */

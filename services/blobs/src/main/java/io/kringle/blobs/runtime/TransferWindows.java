@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Lets transfers wait in the windows of their node, before they cost a thread, a file or a request.
- * A transfer that is cancelled there, or has waited too long, does not begin. Thread-safe.
+ * Queues blob uploads and downloads beyond a node's concurrency limit, before they cost a thread, a
+ * file or a request. A transfer that is cancelled there, or has waited too long, does not begin.
+ * Thread-safe.
  *
  * @param maxWait bounds the wait in a window
  */

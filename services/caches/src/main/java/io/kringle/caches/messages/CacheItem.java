@@ -7,7 +7,7 @@ import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.ring.Message;
 
-/** The stored items of a shard. */
+/** The data that a shard of the distributed caches stores: entries and their totals. */
 public sealed interface CacheItem extends Message {
 
   /**

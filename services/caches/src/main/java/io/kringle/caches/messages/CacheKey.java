@@ -6,7 +6,9 @@ import io.kringle.KringleCaches;
 import io.kringle.Names;
 import java.util.Optional;
 
-/** Names an entry. The constructor throws {@link IllegalArgumentException} for an invalid name. */
+/**
+ * Names a cache entry. The constructor throws {@link IllegalArgumentException} for an invalid name.
+ */
 public record CacheKey(String cache, String key) {
 
   /** The number of item collections over which the keys are spread. It is persisted. */

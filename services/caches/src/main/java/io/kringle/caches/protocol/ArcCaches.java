@@ -26,8 +26,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Keeps the caches of one arc within their limits. The shards of the arc pool their shares, so that
- * a value may be larger than the share of one shard. An instance ends when any of its shards does.
+ * Evicts cache entries so that the caches in one key range (arc) stay within their limits. The
+ * shards of the arc pool their shares, so that a value may be larger than the share of one shard.
+ * An instance ends when any of its shards does.
  *
  * <p>Invariant: a write never takes the arc or a cache above its limit, or further above a limit
  * that has fallen. Its evictions precede it in the log, so this holds at every replica.

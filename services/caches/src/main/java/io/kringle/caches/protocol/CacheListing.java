@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** Adds up the totals of several arcs, by cache. */
+/** Computes the status of each cache by adding up the totals of several key ranges. */
 final class CacheListing {
 
   private final Map<String, CacheStatus> caches = new TreeMap<>();

@@ -9,7 +9,7 @@ import io.kringle.common.access.Role;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 
-/** Declares what a client needs for the requests of caches. Its name prefixes apply to caches. */
+/** Declares the permissions that cache requests need. Its name prefixes apply to caches. */
 public final class CachePermissions {
 
   private static final Requirement ANY_SHARD = Requirement.in(CacheLayout.SHARDS::contains);

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Evicts entries with a prefix from the shards of an arc, by the CLOCK algorithm with counters
- * (Smith 1978). The hand moves through the stored entries in key order, so a leader needs no index
- * of them.
+ * Chooses the cache entries with a prefix to evict, by the CLOCK algorithm with counters (Smith
+ * 1978). The hand moves through the stored entries in key order, so a leader needs no index of
+ * them.
  */
 final class ClockHand {
 

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Grants the right to load a key to one node at a time, as memcache does (Nishtala et al., NSDI
- * 2013). The leases of a shard exist only in the memory of its leader. So they need neither a log
- * entry nor space, and a new leader, which may have missed an invalidation, honours none of them.
+ * Lets only one node at a time load a missing cache entry, as memcache's leases do (Nishtala et
+ * al., NSDI 2013). The leases of a shard exist only in the memory of its leader. So they need
+ * neither a log entry nor space, and a new leader, which may have missed an invalidation, honours
+ * none of them.
  *
  * <p>Invariant: a token is valid only if its key has not been written or invalidated since it was
  * drawn.

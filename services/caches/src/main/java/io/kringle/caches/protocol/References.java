@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Remembers for how many more passes of a {@link ClockHand} the entries of a shard are spared. Keys
- * are kept as hashes: a collision, like the loss of all counters, only costs some hits.
+ * Counts the recent uses of cache entries, which protect them from eviction by a {@link ClockHand}.
+ * Keys are kept as hashes: a collision, like the loss of all counters, only costs some hits.
  */
 final class References {
 

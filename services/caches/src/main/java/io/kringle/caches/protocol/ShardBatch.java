@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes the entries of a shard atomically with their totals. */
+/** Changes several cache entries of a shard, and its totals, in one replicated write. */
 final class ShardBatch {
 
   private final Shard shard;

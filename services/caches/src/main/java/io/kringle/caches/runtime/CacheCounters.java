@@ -6,7 +6,7 @@ import io.kringle.common.io.Logs;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
-/** Counts the calls to one handle, and logs the values that are not stored. Thread-safe. */
+/** Counts one cache's hits and misses, and logs values that are not stored. Thread-safe. */
 final class CacheCounters {
 
   private static final Logger LOG = Logs.get(CacheCounters.class);

@@ -17,7 +17,7 @@ import io.kringle.node.spi.json.PayloadTypes;
 import java.util.List;
 import java.util.Map;
 
-/** Implements {@link KringleCaches}, and holds what all handles of a node share. */
+/** Implements {@link KringleCaches}, and holds what all cache objects of a node share. */
 final class LiveCaches implements KringleCaches, FeatureRuntime {
 
   final NodeContext context;

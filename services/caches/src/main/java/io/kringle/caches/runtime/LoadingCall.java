@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One call that has missed: runs its loader when its turn comes, and converts the result. */
+/** Handles one cache miss: runs the caller's loader when permitted, and converts the result. */
 final class LoadingCall<T> {
 
   private final LiveCache<T> cache;

@@ -4,7 +4,7 @@ import io.kringle.caches.messages.CacheKey;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Counts the completed writes of this node by the hash of their key, so that a near cache notices
+ * Counts this node's completed cache writes by the hash of their key, so that a near cache notices
  * them without being registered anywhere. A collision only costs a request. Thread-safe.
  */
 final class LocalWrites {

@@ -14,9 +14,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the deserialized values of one handle. A value is served until it reaches its maximum
- * staleness or its key is written on this node. The next read then asks the leader whether the
- * value has changed, which also tells the leader that the key is in use. Thread-safe.
+ * Keeps local, deserialized copies of the values of a distributed cache (a near cache). A value is
+ * served until it reaches its maximum staleness or its key is written on this node. The next read
+ * then asks the leader whether the value has changed, which also tells the leader that the key is
+ * in use. Thread-safe.
  */
 final class NearValues<T> {
 

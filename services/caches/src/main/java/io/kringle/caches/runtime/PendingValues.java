@@ -7,7 +7,7 @@ import io.kringle.common.HeapShares;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the serialized values of a node that are not stored yet. Thread-safe. */
+/** Bounds the memory of the cache values that wait to be stored. Thread-safe. */
 final class PendingValues {
 
   private final AtomicLong bytes = new AtomicLong();

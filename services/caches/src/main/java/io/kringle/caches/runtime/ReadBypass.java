@@ -3,9 +3,10 @@ package io.kringle.caches.runtime;
 import java.time.Duration;
 
 /**
- * Decides when a call with a loader skips its read. The read of a miss is wasted if the load is
- * then rejected, and such reads would take the capacity that the loads lack. The request for a load
- * finds a stored value too, so a skipped read changes no result. Thread-safe.
+ * Decides when a cache lookup with a loader skips its read, because the ring is overloaded. The
+ * read of a miss is wasted if the load is then rejected, and such reads would take the capacity
+ * that the loads lack. The request for a load finds a stored value too, so a skipped read changes
+ * no result. Thread-safe.
  */
 final class ReadBypass {
   private static final long DURATION_NANOS = Duration.ofSeconds(1).toNanos();

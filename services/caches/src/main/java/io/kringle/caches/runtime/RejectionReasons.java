@@ -5,7 +5,7 @@ import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.messages.CacheMessage.Outcome;
 
-/** Explains why a value is not stored. */
+/** Explains why a value is not stored in a cache. */
 final class RejectionReasons {
 
   private RejectionReasons() {}

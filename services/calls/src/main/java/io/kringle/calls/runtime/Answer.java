@@ -6,7 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.routing.Responder;
 import org.jspecify.annotations.Nullable;
 
-/** The pending response to one request. It counts against the limits until it is released. */
+/** The pending response to a service call. It counts against the limits until it is released. */
 final class Answer {
   private final Responder responder;
 

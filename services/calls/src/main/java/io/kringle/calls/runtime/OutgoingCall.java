@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Takes one call from the application's thread to {@link ServiceCalls}, and its response back. The
+ * Takes one service call from the application's thread to {@link ServiceCalls}, and back. The
  * timeout counts from the creation of the call. Cancelling its future withdraws the request.
  */
 final class OutgoingCall<A> {

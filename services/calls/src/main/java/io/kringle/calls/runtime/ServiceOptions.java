@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The options of a service's handler.
+ * The options with which the handler of a service is registered.
  *
  * @param keep how long responses are stored for deduplication; zero disables it
  * @param isIdempotent whether a request may be handled again if its node is lost

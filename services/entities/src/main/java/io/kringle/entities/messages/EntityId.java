@@ -5,7 +5,7 @@ import io.kringle.Names;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** The address of an entity. */
+/** Identifies an entity (an actor that is addressed by key) by its type and its key. */
 public record EntityId(String type, String key) {
   public EntityId {
     EntityType.checkName(type);

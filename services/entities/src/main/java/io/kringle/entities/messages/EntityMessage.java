@@ -11,7 +11,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests to the host of an entity, and their responses. */
+/** The requests to the node that runs an entity (a keyed actor), and their responses. */
 public sealed interface EntityMessage extends Message {
   /** The maximum length of a reason; a longer one is cut. */
   int MAX_REASON_LENGTH = 1_000;

@@ -9,8 +9,8 @@ import io.kringle.ring.UnknownFields;
 import java.util.List;
 
 /**
- * The attachment of a durable entity's record: all that it stores beside its state. Times are
- * milliseconds on the entity's own clock.
+ * All that a durable entity stores beside its state, such as timers and outgoing messages. Times
+ * are milliseconds on the entity's own clock.
  *
  * @param clock the time of the write; the clock continues with the age of the attachment
  * @param outbox the messages that are not acknowledged, oldest first

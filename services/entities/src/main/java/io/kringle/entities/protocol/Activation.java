@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity while it is active on this node. The base class bounds its mailbox, which counts each
- * request from its arrival until its response.
+ * The in-memory instance of an entity (a keyed actor) while it is active on this node. The base
+ * class bounds its mailbox, which counts each request from its arrival until its response.
  */
 abstract class Activation {
   static final int MAX_MESSAGES = 1_024;

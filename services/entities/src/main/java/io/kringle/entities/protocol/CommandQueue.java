@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds the time that the commands of one entity wait, by the rule of {@link Backlog}. It exists
- * only while the entity has unanswered commands. Times are in nanoseconds.
+ * Bounds the time that commands wait in an entity's mailbox, by the rule of {@link Backlog}. It
+ * exists only while the entity has unanswered commands. Times are in nanoseconds.
  *
  * <p>A sender pipelines its commands, so some name a predecessor that was just rejected. They
  * follow the last accepted command instead, or one rejection would take all later commands along.

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * A durable entity while an {@link EntityBatch} changes it.
+ * The uncommitted state of a durable entity, while an {@link EntityBatch} changes it.
  *
  * <p>Invariant: the metadata has at most {@link #MAX_BYTES}, so it fits a record with any state.
  */

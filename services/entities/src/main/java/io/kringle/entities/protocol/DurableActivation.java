@@ -27,9 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a durable entity in batches. An {@link EntityBatch} handles the waiting work against the
- * cached snapshot. Its result is committed by a write on the condition of the cached version, or,
- * if nothing changed, by a read that finds that version.
+ * Runs a persistent actor (a durable entity), with one replicated write per batch of work. An
+ * {@link EntityBatch} handles the waiting work against the cached snapshot. Its result is committed
+ * by a write on the condition of the cached version, or, if nothing changed, by a read that finds
+ * that version.
  *
  * <p>Invariants: at most one batch is in progress. No response, notification or alarm depends on a
  * batch that is not committed. So any number of activations of one entity are safe.

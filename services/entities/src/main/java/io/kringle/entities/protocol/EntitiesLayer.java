@@ -38,7 +38,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The protocol of entities on one node. {@code docs/internals/entities.md} describes it. */
+/**
+ * Implements entities (actors that are addressed by key) on one node. {@code
+ * docs/internals/entities.md} describes it.
+ */
 public final class EntitiesLayer implements Layer {
   private final LayerContext context;
   private final EntityClient client;

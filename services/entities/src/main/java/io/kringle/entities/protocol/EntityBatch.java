@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Applies everything that waits for a durable entity to a {@link Draft}: acknowledgements, due
- * timers, messages of other entities and commands, in that order. It runs on a handler thread, and
- * shares nothing mutable with the node. Its responses are valid only once its result is committed.
+ * Runs a durable entity's handler on all its waiting work, and changes a {@link Draft}:
+ * acknowledgements, due timers, messages of other entities and commands, in that order. It runs on
+ * a handler thread, and shares nothing mutable with the node. Its responses are valid only once its
+ * result is committed.
  */
 final class EntityBatch {
   /** The time after which a batch begins no further command. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Sends this node's commands to entities, with one {@link SendQueue} for each that has any. */
+/** Sends this node's commands to entities (keyed actors), with one {@link SendQueue} for each. */
 final class EntityClient {
   final World world;
   final Routing routing;

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Activates the entities whose keys this node owns, and passes requests to them. */
+/** Starts the entities (keyed actors) whose keys this node owns, and passes requests to them. */
 final class EntityHost {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
   private static final AskOptions WAKE = AskOptions.within(Duration.ofSeconds(2));

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads and writes the records of durable entities. */
+/** Reads and writes the state of durable entities (persistent actors) in the replicated store. */
 record EntityRecords(Records records, Codec codec) {
   /** Outlasts the election of a leader. The callers' retries cover longer outages. */
   static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);

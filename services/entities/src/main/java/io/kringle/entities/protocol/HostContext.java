@@ -5,7 +5,7 @@ import io.kringle.routing.Routing;
 import java.util.function.Consumer;
 
 /**
- * The facilities that the activations of a node share.
+ * The facilities that all active entities (keyed actors) of a node share.
  *
  * @param inStep runs a task in a step of the node; may be called from any thread
  */

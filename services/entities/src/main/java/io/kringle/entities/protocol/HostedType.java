@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The application's code for one type of entity, on serialized values. */
+/** Runs the application's code for one type of entity, with serialized commands and replies. */
 public sealed interface HostedType {
   /** Returns a new watch, for one batch or one actor. */
   CallWatch watch();

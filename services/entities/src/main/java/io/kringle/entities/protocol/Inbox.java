@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a durable entity's messages from the outboxes of their senders. Because the receiver
- * reads them there, a late notification repeats nothing, and a cursor can be dropped as soon as its
- * message has left the outbox.
+ * Fetches the messages that other durable entities have stored for this one in their outboxes.
+ * Because the receiver reads them there, a late notification repeats nothing, and a cursor can be
+ * dropped as soon as its message has left the outbox.
  *
  * <p>Invariant: there is at most one fetch for each sender. It began after the entity was loaded,
  * and after the previous fetch from that sender was committed.

@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves the requests of operators. It works on the records of durable entities, and so needs
- * neither their types nor their handlers.
+ * Serves an operator's requests to inspect, list and purge durable entities. It works on the
+ * records of durable entities, and so needs neither their types nor their handlers.
  *
  * <p>Invariant: a removal keeps the receipts and cursors, so no command or message is handled
  * twice.

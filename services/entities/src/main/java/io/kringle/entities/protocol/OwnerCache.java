@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Remembers which members own which arcs, so that commands go straight to one known node. */
+/** Caches which node owns which key range, so that commands go straight to an entity's node. */
 final class OwnerCache {
   private static final int CAPACITY = 4_096;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command in a mailbox. The handler's thread asks it last whether it may begin. Times are in
- * nanoseconds of the node's clock.
+ * A command that waits in the mailbox of an entity. The handler's thread asks it last whether it
+ * may begin. Times are in nanoseconds of the node's clock.
  */
 public final class QueuedCommand {
   private static final Failed CANCELLED = Failed.of(CallWindows.CANCELLED);

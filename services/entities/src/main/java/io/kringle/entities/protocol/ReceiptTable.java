@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The outcomes that a durable entity remembers, during one {@link EntityBatch}.
+ * Remembers the results of a durable entity's commands during one {@link EntityBatch}, so that a
+ * retry does not run again.
  *
  * <p>Invariant: until {@link #RETENTION_MILLIS} after the deadline of a handled command, its
  * session has at least its sequence number. Its receipt stays while the caller waits for it, unless

@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered calls of this node to one entity. They are pipelined: each attempt names its
- * predecessor, and the host rejects it unless that has arrived.
+ * Sends this node's commands to one entity in order, and retries them until they are answered. They
+ * are pipelined: each attempt names its predecessor, and the host rejects it unless that has
+ * arrived.
  *
  * <p>Invariants: a call has at most one attempt that it waits for. A call without one has a timer
  * for its deadline, and the queue is paused. A call fails with a kind that means "no effect" only

@@ -9,7 +9,7 @@ import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Enforces {@link EntityType#MAX_HANDLER_TIME} for each call of a watch, with a single timer. */
+/** Interrupts an entity's handler that runs longer than {@link EntityType#MAX_HANDLER_TIME}. */
 final class TimeLimit {
   static final Failure EXCEEDED =
       Failure.of(

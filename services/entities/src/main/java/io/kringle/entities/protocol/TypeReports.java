@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes and adds up the figures that each member reports for a type, as one of its {@linkplain
+ * Encodes each node's statistics for a type of entity, and adds them up. They travel as {@linkplain
  * io.kringle.node.spi.Layer#resources resources}.
  */
 public final class TypeReports {

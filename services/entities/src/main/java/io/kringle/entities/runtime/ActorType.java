@@ -36,8 +36,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the behaviors of an {@link ActorEntity}. An interceptor unwraps the commands on the actor's
- * own thread, and reports when each is handled, which is what bounds the mailbox. Thread-safe.
+ * Runs the Akka behaviors of an {@link ActorEntity}, one actor for each key. An interceptor unwraps
+ * the commands on the actor's own thread, and reports when each is handled, which is what bounds
+ * the mailbox. Thread-safe.
  */
 // Justification for the broad catches: each failure of the application must reach its caller.
 @SuppressWarnings("IllegalCatch")

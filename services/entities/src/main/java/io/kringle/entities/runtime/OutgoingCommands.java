@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Takes commands from the application's threads to the node, within limits. Thread-safe. */
+/** Passes commands for entities from the application to the node, within limits. Thread-safe. */
 final class OutgoingCommands {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 

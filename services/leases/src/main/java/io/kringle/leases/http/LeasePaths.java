@@ -1,9 +1,6 @@
 package io.kringle.leases.http;
 
-/**
- * The path templates of the routes of leases, pools and singletons, which the command line uses
- * too.
- */
+/** The URL paths of the HTTP API of leases, pools and singletons, which the CLI uses too. */
 public final class LeasePaths {
   public static final String LEASES = "/v1/leases";
   public static final String LEASE = LEASES + "/{lease:NAME}";

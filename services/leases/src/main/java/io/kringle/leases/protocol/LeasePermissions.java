@@ -11,7 +11,7 @@ import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.Optional;
 
-/** Declares what a client needs for the requests of leases, pools and singletons. */
+/** Declares which permissions a client needs for leases, resource pools and singletons. */
 public final class LeasePermissions {
   private static final Requirement ANY_SHARD = Requirement.in(LeaseShards.IDS::contains);
 

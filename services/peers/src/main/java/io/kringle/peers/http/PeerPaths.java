@@ -1,6 +1,6 @@
 package io.kringle.peers.http;
 
-/** The path templates of the routes of peers, which the command line uses too. */
+/** The URL paths of the HTTP API of peer-to-peer messaging, which the command line uses too. */
 public final class PeerPaths {
   public static final String PEERS = "/v1/peers";
   public static final String PEER = PEERS + "/{id}";

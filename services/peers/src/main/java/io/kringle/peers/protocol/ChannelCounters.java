@@ -1,6 +1,6 @@
 package io.kringle.peers.protocol;
 
-/** Counts the events of all outgoing channels of a node. */
+/** Counts the events of a node's outgoing peer-to-peer message channels, for its metrics. */
 final class ChannelCounters {
   long sent;
   long resent;

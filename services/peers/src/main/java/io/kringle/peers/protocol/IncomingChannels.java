@@ -23,8 +23,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving ends of all channels of a node. Each hands its payloads to the application in
- * order, one at a time, and keeps their outcomes until the sender confirms them.
+ * Receives the ordered message streams (channels) that other nodes send to this node. Each hands
+ * its payloads to the application in order, one at a time, and keeps their outcomes until the
+ * sender confirms them.
  *
  * <p>A sender is not trusted to respect the window. Payloads beyond it, or beyond the memory of the
  * node or the sender's share of it, are dropped; a correct sender sends them again.

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending end of a channel: it numbers payloads, and keeps each until its outcome arrives.
+ * Sends an ordered stream of messages to one peer, and keeps each until its outcome arrives.
  *
  * <p>Losses are found by polling, as in SSCOP (ITU-T Q.2110), not by a retransmission timer. A
  * connection keeps the order, so whatever was sent before a poll and is missing from the response

@@ -5,7 +5,7 @@ import io.kringle.peers.messages.ChannelMessage.Outcome;
 import io.kringle.ring.Id;
 import java.util.function.BiConsumer;
 
-/** Passes the messages and requests of incoming channels to the application. */
+/** Passes the messages and requests that peers send to this node on to the application. */
 @FunctionalInterface
 public interface PayloadHandler {
   /** Returns the inbox for a new channel. */

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The protocol of messages between peers on one node: its channels and its remembered peers. */
+/** Implements direct messaging between nodes on one node: its channels and remembered peers. */
 public final class PeersLayer implements Layer {
   private final World world;
   private final BiConsumer<Id, Consumer<Result<Peer>>> lookup;

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Writes remembered peers off the event loop. Changes during a write share the next write. */
+/** Saves known peers to disk, off the event loop. Changes during a write share the next write. */
 final class PeerStore {
   private static final Logger LOG = Logs.get(PeerStore.class);
 

@@ -1,6 +1,6 @@
 package io.kringle.sagas.http;
 
-/** The path templates of the routes of sagas, which the command line uses too. */
+/** The URL paths of the HTTP API of sagas, which the command line uses too. */
 public final class SagaPaths {
   public static final String NAMES = "/v1/sagas";
   public static final String SAGAS = NAMES + "/{saga:NAME}";

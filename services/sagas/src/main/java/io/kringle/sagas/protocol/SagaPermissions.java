@@ -12,7 +12,7 @@ import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaQueues;
 import io.kringle.tasks.protocol.TaskPermissions;
 
-/** Declares what a client needs for the requests of sagas, and for the tasks of their steps. */
+/** Declares which permissions a client needs for sagas, and for the tasks of their steps. */
 public final class SagaPermissions {
   private SagaPermissions() {}
 

@@ -34,7 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Implements {@link KringleSaga}: validates each call, and passes it to the sagas layer. */
+/** Implements {@link KringleSaga}: validates each call, and passes it to the event loop. */
 record LiveSaga<T>(
     CallQueue calls,
     String name,

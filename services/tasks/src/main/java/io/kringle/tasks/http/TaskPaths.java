@@ -1,8 +1,6 @@
 package io.kringle.tasks.http;
 
-/**
- * The path templates of the routes of queues, tasks and schedules, which the command line uses too.
- */
+/** The URL paths of the HTTP API of queues, tasks and schedules, which the CLI uses too. */
 public final class TaskPaths {
   public static final String QUEUES = "/v1/queues";
   public static final String QUEUE = QUEUES + "/{queue:NAME}";

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The data that a partition stores about its queue, such as settings. Items that a leader changes
- * keep their {@link UnknownFields}.
+ * The data that a partition of a task queue stores about the queue, such as settings. Items that a
+ * leader changes keep their {@link UnknownFields}.
  */
 public sealed interface QueueItem extends Message {
 

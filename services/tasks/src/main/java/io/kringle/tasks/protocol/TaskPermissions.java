@@ -20,7 +20,7 @@ import io.kringle.tasks.protocol.support.Partitions;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Declares what a client needs for the requests of queues and schedules. */
+/** Declares which permissions a client needs for the requests of task queues and schedules. */
 public final class TaskPermissions {
   private final Schema schema;
   private final CollectionKind kind;

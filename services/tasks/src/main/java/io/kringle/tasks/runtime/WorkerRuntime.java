@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The runtime of a feature that runs tasks. It tracks the workers across the restarts of a node.
- * Thread-safe.
+ * The base class of the features that run task handlers: task queues and sagas. It tracks the
+ * workers across the restarts of a node. Thread-safe.
  */
 public abstract class WorkerRuntime implements FeatureRuntime {
   protected final NodeContext context;

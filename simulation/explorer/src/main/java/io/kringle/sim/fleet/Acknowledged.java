@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The names of the data that the ring has acknowledged, and must have at the end of a run. */
+/** Tracks the data that a simulated ring has acknowledged, and so must still have at the end. */
 public final class Acknowledged {
   private final RunContext context;
   private final String what;

@@ -3,7 +3,7 @@ package io.kringle.sim.fleet;
 import io.kringle.Kringle;
 import java.time.Duration;
 
-/** One process with an embedded member or client, from its start to its end. */
+/** A simulated application process with an embedded node, from its start to its end. */
 public final class Application {
   private final SimulatedMachine machine;
   private final Kringle kringle;

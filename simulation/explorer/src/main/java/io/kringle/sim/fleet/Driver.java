@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The part of a simulated application that calls one feature, and checks the results. A driver
- * calls only the Java API, but its checks may look inside the nodes.
+ * Generates the load on one feature, such as leases, in a simulation, and checks the results. A
+ * driver calls only the Java API, but its checks may look inside the nodes.
  *
  * <p>Only the methods that say so may block, which they do through the {@link RingContext}.
  */

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of a run, on one {@link SimulatedRing}. */
+/** Holds the machines of one simulation run, which form a {@link SimulatedRing}. */
 public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.Host {
   private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(1);
 

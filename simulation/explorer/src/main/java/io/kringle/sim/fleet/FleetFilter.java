@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Prepares each start of a node: applies the settings and observers of the drivers, and a planted
- * bug. With {@link RandomSettings} it also checks the node's steps, and lets reads miss the cache.
+ * Prepares each start of a simulated node: applies test settings, observers and a planted bug. With
+ * {@link RandomSettings} it also checks the node's steps, and lets reads miss the cache.
  */
 public final class FleetFilter implements StackFilter {
   private final RingContext context;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** Checks that every call of the API completes, unless its process ends. */
+/** Checks in a simulation that every call of the API completes, unless its process ends. */
 final class OpenCalls {
   /** Longer than five loads of a cache with their timeouts, and a pause of the node. */
   private static final long MAX_NANOS = Duration.ofMinutes(3).toNanos();

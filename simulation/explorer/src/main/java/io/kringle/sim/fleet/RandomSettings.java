@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Random settings of replication for one run. They make rare events frequent: members that fall
- * behind the log, tombstones that expire while a client or replica still knows the key, and audits
- * during other activity.
+ * Chooses random replication settings for one simulation run. They make rare events frequent:
+ * members that fall behind the log, tombstones that expire while a client or replica still knows
+ * the key, and audits during other activity.
  *
  * @param zones the number of zones; 0 if each node is in its own
  */

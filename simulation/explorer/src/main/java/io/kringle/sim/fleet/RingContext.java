@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The state that the drivers, the faults and the operator of one run share.
+ * The state that the workloads, faults and simulated operator of one simulation run share.
  *
  * <p>The methods that block let virtual time pass. They must not be called in an event of the
  * simulation, and throw {@link Abort} once the run has failed.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Runs the drivers on all nodes, and checks that these nodes are in one ring. */
+/** Runs the workloads on all simulated nodes, and checks that these nodes are in one ring. */
 public final class Traffic implements Fleet.Listener {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

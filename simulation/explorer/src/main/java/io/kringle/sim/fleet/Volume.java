@@ -1,7 +1,8 @@
 package io.kringle.sim.fleet;
 
 /**
- * Identifies one data directory. A feature that keeps files there maps volumes to their content.
+ * Identifies the data directory of one simulated node. A feature that keeps files there maps
+ * volumes to their content.
  */
 public final class Volume {
   private boolean exists = true;

@@ -23,9 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/**
- * Carries out {@link Procedure#RESTORE} and {@link Procedure#MERGE} with the code of the commands.
- */
+/** Simulates an operator who takes a backup and restores or merges it, with the real code. */
 record BackupProcedures(
     RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator, Traffic traffic)
     implements BackupEndpoint {

@@ -15,8 +15,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Carries out {@link Procedure#CLOCK_JUMP}. A node whose clock has jumped must say so and keep the
- * right time. A schedule must run within its period once all clocks are right.
+ * Simulates a jump of wall clocks ({@link Procedure#CLOCK_JUMP}), and checks the reaction. A node
+ * whose clock has jumped must say so and keep the right time. A schedule must run within its period
+ * once all clocks are right.
  */
 record ClockJump(RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   private static final String NAME = "clock-jump";

@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Makes disks full or slow for a while. The operator does nothing but watch: {@code status} must
- * name the cause while it lasts, and the ring must recover in time when it is gone.
+ * Makes simulated disks full or slow for a while, and checks that the ring reports it. The operator
+ * does nothing but watch: {@code status} must name the cause while it lasts, and the ring must
+ * recover in time when it is gone.
  */
 record DiskAccidents(
     RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {

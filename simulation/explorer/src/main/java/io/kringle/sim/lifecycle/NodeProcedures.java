@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Carries out the {@linkplain Procedure procedures} in which nodes come and go. */
+/** Simulates the {@linkplain Procedure operations} that add, replace or remove nodes. */
 record NodeProcedures(RingContext context, SeededRandom random, Fleet fleet, Operator operator) {
   private static final int MAX_MEMBERS = 6;
   private static final Duration MIN_GAP = Duration.ofMillis(100);

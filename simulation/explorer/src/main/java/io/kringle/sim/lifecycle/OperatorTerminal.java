@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Lets the operator run blocking commands while virtual time passes, and keeps their history. Every
- * wait throws {@link RingContext.Abort} once the run has failed.
+ * Lets a simulated administrator run blocking commands in virtual time, and keeps their history.
+ * Every wait throws {@link RingContext.Abort} once the run has failed.
  */
 final class OperatorTerminal {
 

@@ -2,7 +2,10 @@ package io.kringle.sim.lifecycle;
 
 import java.util.Locale;
 
-/** What an operator may do to a ring. Each procedure begins when {@code status} says ok. */
+/**
+ * The maintenance tasks, such as a restore, that a simulated administrator carries out. Each
+ * procedure begins when {@code status} says ok.
+ */
 enum Procedure {
   /** Restarts each node, and waits for {@code status} in between. */
   ROLLING_RESTART,

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Installs a ring, and carries out some procedures of an operator under traffic and faults. */
+/** Sets up a simulated ring, and runs random maintenance tasks on it under load and faults. */
 public final class Procedures {
   /** The initial size of the ring. */
   public static final WorkloadOption NODES =

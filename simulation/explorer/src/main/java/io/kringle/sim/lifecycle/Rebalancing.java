@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Carries out {@link Procedure#REBALANCE} with the code of {@code kringle rebalance --apply}. */
+/** Simulates an administrator who runs {@code kringle rebalance --apply}, with its real code. */
 final class Rebalancing implements RebalanceEndpoint {
   private static final Duration MIN_FAULT_DELAY = Duration.ofMillis(50);
   private static final Duration MAX_FAULT_DELAY = Duration.ofSeconds(2);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Carries out {@link Procedure#CHANGE_REPLICAS}, and checks what {@code status} says meanwhile. */
+/** Simulates a change of the number of replicas, and checks what {@code status} says meanwhile. */
 record ReplicaChange(
     RingContext context, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   void run() {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A kind of simulation: a ring of complete nodes, the drivers that use it, and what disturbs it.
+ * Defines a simulation test: a ring of complete nodes, the load on it, and its faults.
  *
  * <ol>
  *   <li>The ring forms without faults, and the drivers start.

@@ -2,7 +2,7 @@ package io.kringle.sim.workload;
 
 import java.util.List;
 
-/** The client operations of one run, in the format of the checkers for its workload. */
+/** The recorded client operations of one simulation run, as text for a consistency checker. */
 @FunctionalInterface
 public interface HistoryText {
   /** The history of a workload that records none. */

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** One simulated process, which hosts the real {@link Swarms} on a disk of bit sets. */
+/** A simulated process that transfers blobs with the real {@link Swarms}, but stores no bytes. */
 final class ModelNode implements SwarmHost {
   /** The size of the TLS and ring handshakes in each direction. */
   private static final int HANDSHAKE_BYTES = 3_000;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Makes several nodes miss one key, and checks that a stable ring runs one loader at a time. */
+/** Makes several simulated nodes miss one cache key, and checks that one loads it at a time. */
 final class LoaderChecker {
   private static final CacheOptions OPTIONS =
       CacheOptions.DEFAULT.withLoadTimeout(Duration.ofHours(1));

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads the cache items in the storage of each member, and compares them with their limits. */
+/** Checks in a simulation that the cache entries stored on each node stay within their limits. */
 final class SizeChecker {
   /**
    * While arcs move, a member receives entries before their leaders have learned that its share for

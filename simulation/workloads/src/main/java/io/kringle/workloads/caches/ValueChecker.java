@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks the values that the reads of one cache return. A value must belong to its key, must not be
- * older than a write that had completed when the read began, and must not have expired.
+ * Checks the values that the reads of one cache return in a simulation. A value must belong to its
+ * key, must not be older than a write that had completed when the read began, and must not have
+ * expired.
  */
 final class ValueChecker {
   private static final long NEVER = Long.MAX_VALUE;

@@ -25,9 +25,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Sends bursts of commands to durable {@link Journals} in a simulation. Accounts transfer money and
- * start timers. Registers are only appended to and read, and must be linearizable, with their size
- * as the version.
+ * Sends bursts of commands to durable entities ({@link Journals}) in a simulation. Accounts
+ * transfer money and start timers. Registers are only appended to and read, and must be
+ * linearizable, with their size as the version.
  */
 public final class EntitiesDriver implements Driver {
   private static final Figure FIGURE = Figure.total("commands", "acknowledged entity commands");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Compares the final {@link Journals} with the commands that were sent, and their outcomes. */
+/** Checks that simulated entities ({@link Journals}) have applied the right commands, once each. */
 final class JournalChecker {
   private static final long NEVER = Long.MAX_VALUE;
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A durable entity that lists all that has happened to it: the id of each command, and the negated
- * id when the message or the timer of that command arrives.
+ * A durable entity for simulations that lists all that has happened to it: the id of each command,
+ * and the negated id when the message or the timer of that command arrives.
  */
 record Journals(RingContext context) {
   static final EntityType<Command, Tail> TYPE = EntityType.of("journal", Command.class, Tail.class);

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A request for a lease, or for a resource of a pool.
+ * A simulated client's request for a lease, or for a resource of a pool.
  *
  * @param isDetached whether the application renews the lease itself, as an HTTP client would
  */

@@ -6,7 +6,7 @@ import io.kringle.caches.protocol.CacheLayout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads one cache of the whole ring, and loads what is missing. An entry's value is its key. */
+/** Reads and loads one cache in the scalability simulation. An entry's value is its key. */
 final class CacheWork implements Work {
   private static final String NAME = "shared";
   private static final Duration INTERVAL = Duration.ofSeconds(10);

@@ -5,7 +5,7 @@ import io.kringle.KringleService;
 import io.kringle.ring.Id;
 import java.time.Duration;
 
-/** Calls a service that every node handles, at the owners of random keys. */
+/** Generates service calls to the owners of random keys in the scalability simulation. */
 final class CallWork implements Work {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(10));

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Sums up one cost by node and by cause, to show which cause grows with the ring. */
+/** Sums up a simulated cost, such as messages, by node and cause, to show which cause grows. */
 final class CostBreakdown {
   /** The number of causes in a report. */
   private static final int MAX_CAUSES = 25;

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks that an acknowledged item reaches every receiver that listened to its channel before the
- * item was sent, unless that receiver departs.
+ * Checks in a simulation that an acknowledged message or change reaches every receiver that
+ * listened before it was sent, unless that receiver departs.
  */
 final class DeliveryChecker {
   private final String what;

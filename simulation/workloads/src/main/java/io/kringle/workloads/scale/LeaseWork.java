@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Holds a lease of the node's own for good, and takes the lock of its team for a moment. */
+/** Generates load on leases in the scalability simulation: a permanent one and a shared lock. */
 final class LeaseWork implements Work {
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
   private static final Duration INTERVAL = Duration.ofSeconds(30);

@@ -4,7 +4,7 @@ import io.kringle.ring.Id;
 import java.util.List;
 
 /**
- * Describes a call of the API.
+ * Describes an API call whose outcome the scalability simulation records.
  *
  * @param needs the ids whose arcs serve the call
  */

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Counts the failures of a run, and decides which of them the churn explains.
+ * Counts a simulation's failed operations, and decides which of them departed nodes explain.
  *
  * <p>A departure explains a failure only if the departed node stored an id that the operation
  * needs, and departed during the operation or at most {@link #REPAIR_TIME} before it. Time alone

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts new records, and gets those of any node. A record's value is its key. */
+/** Puts and gets records in the scalability simulation. A record's value is its key. */
 final class RecordWork implements Work {
   private static final Duration PUT_INTERVAL = Duration.ofSeconds(10);
   private static final Duration GET_INTERVAL = Duration.ofSeconds(5);

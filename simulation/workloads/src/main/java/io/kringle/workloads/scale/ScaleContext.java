@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What all kinds of work share: time, choices, the nodes and the record of outcomes. */
+/** What the workloads of the scalability simulation share: time, choices, nodes and outcomes. */
 final class ScaleContext {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 

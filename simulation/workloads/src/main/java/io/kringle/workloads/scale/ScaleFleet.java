@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/** Starts the nodes of a run, and replaces some of them while they work. */
+/** Starts the nodes of the scalability simulation, and replaces some of them under load. */
 final class ScaleFleet implements Fleet.Listener {
   /** A ring grows by this share of its size in each second, so that large rings form quickly. */
   private static final double GROWTH = 0.05;

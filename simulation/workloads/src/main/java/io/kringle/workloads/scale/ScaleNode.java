@@ -5,7 +5,7 @@ import io.kringle.ring.Id;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.SimulatedMachine;
 
-/** A node and its application. A node that replaces another one takes over its slot. */
+/** A simulated node and its application. A node that replaces another one takes over its slot. */
 final class ScaleNode {
   /** The nodes of a team share a prefix, a topic, a queue and a lock. */
   private static final int TEAM_SIZE = 10;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The parameters of a {@link ScaleSimulation}.
+ * The parameters of a {@link ScaleSimulation}, which measures what a node costs in a large ring.
  *
  * @param duration the measured virtual time
  * @param churn the percentage of the nodes that are replaced in each minute

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Enqueues and runs the tasks of the queue of the node's team. Each acknowledged task must run. */
+/** Runs tasks in a simulation, with a queue per few nodes. Each acknowledged task must run. */
 final class TaskWork implements Work {
   private static final Duration INTERVAL = Duration.ofSeconds(20);
   private static final int CONCURRENCY = 4;

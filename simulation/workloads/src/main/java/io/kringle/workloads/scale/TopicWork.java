@@ -4,8 +4,9 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 
 /**
- * Publishes to the topic of the node's team. Every node also subscribes to one topic of the whole
- * ring, whose rate does not depend on the number of nodes.
+ * Publishes messages in the scalability simulation, with a topic for every few nodes. Every node
+ * also subscribes to one topic of the whole ring, whose rate does not depend on the number of
+ * nodes.
  */
 final class TopicWork implements Work {
   private static final String EVERYONE = "everyone";

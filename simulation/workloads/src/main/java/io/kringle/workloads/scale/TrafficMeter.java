@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts each delivered message for its sender and for its receiver, under the type of the
+ * Counts each simulated network message for its sender and its receiver, under the type of the
  * innermost message that it carries.
  */
 final class TrafficMeter implements Simulation.Watcher {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Watches the prefix of the node's team, and puts records below it. */
+/** Watches a key prefix, and puts records below it, in the scalability simulation. */
 final class WatchWork implements Work {
   private static final Duration PUT_INTERVAL = Duration.ofSeconds(20);
 

@@ -1,7 +1,8 @@
 package io.kringle.workloads.scale;
 
 /**
- * Puts the load of one feature on every node. What a node does must not depend on the ring's size.
+ * Generates the load of one feature on every node of the scalability simulation. What a node does
+ * must not depend on the ring's size.
  */
 interface Work {
   /** Equips a node before it joins the ring. */

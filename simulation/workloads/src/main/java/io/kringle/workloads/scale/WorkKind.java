@@ -2,7 +2,7 @@ package io.kringle.workloads.scale;
 
 import java.util.Locale;
 
-/** The kinds of work in a {@link ScaleSimulation}. */
+/** The features that a {@link ScaleSimulation} can put under load. */
 public enum WorkKind {
   /** Puts and gets records. */
   RECORDS,

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes records once and expects them at the end, even after a restore or a merge. Checks that the
- * versions of one key only rise.
+ * Writes records in a simulation, and checks that they survive, even a restore from a backup.
+ * Checks that the versions of one key only rise.
  */
 final class KeptRecords {
   static final Figure FIGURE = Figure.total("records", "acknowledged records");

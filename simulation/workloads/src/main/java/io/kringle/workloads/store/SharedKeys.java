@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A few keys below one prefix, the clients that compete for them, and their history. */
+/** A few keys for which simulated clients compete, and the history of their operations. */
 final class SharedKeys {
   /** Longer than any time to live, on any clock. */
   private static final Duration LAST_EXPIRY = StoreClient.MAX_TTL.multipliedBy(2);

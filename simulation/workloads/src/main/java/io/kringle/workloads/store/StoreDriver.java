@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Uses the store in a simulation. The history of a few {@link SharedKeys} must be linearizable, and
- * the {@link KeptRecords} must survive.
+ * Reads and writes the key-value store in a simulation, and checks the results. The history of a
+ * few {@link SharedKeys} must be linearizable, and the {@link KeptRecords} must survive.
  */
 public final class StoreDriver implements Driver {
   static final WorkloadOption CLIENTS =

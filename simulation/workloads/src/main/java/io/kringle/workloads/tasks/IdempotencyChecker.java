@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A deduplicated service in a simulation. Each request must be handled once, and all its copies
- * must get the same response.
+ * Runs a service in a simulation, and checks that it handles duplicate requests only once. Each
+ * request must be handled once, and all its copies must get the same response.
  */
 final class IdempotencyChecker {
   static final Figure ANSWERED = Figure.total("calls", "deduplicated calls with a response");

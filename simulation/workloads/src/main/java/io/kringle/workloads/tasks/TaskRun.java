@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An attempt of a task, as its handler sees it.
+ * One attempt to run a task in a simulation, as its handler sees it.
  *
  * @param body unique among all queues, unless a schedule has added the task
  * @param time the time of day at which the task was due, if it has one

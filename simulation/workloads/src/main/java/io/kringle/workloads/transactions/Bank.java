@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Transfers money between accounts, and checks that every consistent read finds all of it, even in
- * a ring that was restored from a backup taken during transfers. An empty account is deleted, and
- * there is so little money that many are, so transactions often depend on absent keys whose
+ * Transfers money between accounts in a simulation, and checks that every consistent read finds all
+ * of it, even after a restore from a backup taken during transfers. An empty account is deleted,
+ * and there is so little money that many are, so transactions often depend on absent keys whose
  * tombstones are collected. Some transfers also write a receipt, which must exist at the end if it
  * was acknowledged.
  *

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The order that transactions must have. If it has a cycle, they are not serializable. */
+/** The dependencies between transactions. If it has a cycle, they are not serializable. */
 final class DependencyGraph {
   /** The transactions by {@link ListTransaction#invoked}, in the order of their addition. */
   private final Map<Long, Node> nodes = new LinkedHashMap<>();

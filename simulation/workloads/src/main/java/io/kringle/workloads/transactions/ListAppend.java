@@ -25,8 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Reads lists and appends unique elements to them, with transactions and with operations on single
- * keys, and records the history. A list that has got enough appends makes room for a new one.
+ * Simulates clients that read lists and append unique elements to them, with transactions and with
+ * operations on single keys, and records the history. A list that has got enough appends makes room
+ * for a new one.
  */
 final class ListAppend {
   private static final int FIRST_NUMBER = 1_000_000;

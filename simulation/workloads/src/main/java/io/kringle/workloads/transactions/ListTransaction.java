@@ -3,7 +3,8 @@ package io.kringle.workloads.transactions;
 import java.util.List;
 
 /**
- * One call of the list-append workload. A call for a single key is a transaction too.
+ * One recorded transaction of a simulation that reads lists and appends to them. A call for a
+ * single key is a transaction too.
  *
  * @param steps in their order; the reads have their results only if it was committed
  * @param invoked the position of the call among all calls and responses

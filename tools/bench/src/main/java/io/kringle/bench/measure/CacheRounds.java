@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipFile;
 
-/** The measurements that Kringle's caches share with those of other systems. */
+/** The benchmark loads that run on both Kringle's caches and those of other systems. */
 public final class CacheRounds {
 
   /** Real traces from the LIRS paper (Jiang and Zhang 2002), as Caffeine's simulator ships them. */

@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 
-/** Another system's cluster of three members, one in this process, with an actor for each key. */
+/** Another system's cluster of three nodes with an echoing actor per key, for a benchmark. */
 public interface EchoActors extends Closeable {
   /** Starts the members, and waits until they have formed a cluster. */
   interface Starter {

@@ -8,7 +8,7 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * The result of one round of load. Times are in nanoseconds.
+ * The throughput and latencies of one round of a benchmark. Times are in nanoseconds.
  *
  * @param count the number of successful operations
  * @param processorNanos the CPU time of all processes

@@ -2,7 +2,7 @@ package io.kringle.bench.report;
 
 import java.util.Locale;
 
-/** A system in the comparison, in one configuration. */
+/** A system, such as etcd, in one configuration of the benchmark that compares it with Kringle. */
 public enum Contender {
   KRINGLE("Kringle, default", Setup.DEFAULT, "#2f81f7"),
   REDIS("Redis", Setup.DEFAULT, "#e5534b"),

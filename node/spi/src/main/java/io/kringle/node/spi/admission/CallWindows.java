@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the excess of a node's calls on that node. Each kind of operation has a window of calls in
- * progress ({@link WindowSize}, {@link CongestionLimit}), and a queue for the others ({@link
- * Backlog}). So the queues in connections and on leaders stay short, which the renewals of leases
- * share, and a call that is rejected or cancelled has cost the ring nothing. Used in steps of the
- * node.
+ * Limits how many API calls a node has in flight, and queues the rest, to prevent overload. Each
+ * kind of operation has a window of calls in progress ({@link WindowSize}, {@link
+ * CongestionLimit}), and a queue for the others ({@link Backlog}). So the queues in connections and
+ * on leaders stay short, which the renewals of leases share, and a call that is rejected or
+ * cancelled has cost the ring nothing. Used in steps of the node.
  *
  * <p>Invariants: each call either begins or is rejected, once. The calls of a window begin in the
  * order of their arrival; with subjects, those of each subject do. The caller bounds their number.

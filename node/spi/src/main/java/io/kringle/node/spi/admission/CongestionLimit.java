@@ -1,10 +1,11 @@
 package io.kringle.node.spi.admission;
 
 /**
- * Takes a window below its minimum size while the ring is congested even so, because there are many
- * callers or the calls are large. Callers cannot see each other, so this works like congestion
- * control in TCP: late calls lower the limit by a factor, and timely calls raise it by one per
- * round trip. Latencies exclude the application's code. Times are in nanoseconds. Not thread-safe.
+ * Lowers a node's limit of concurrent calls below its usual minimum while the ring stays congested,
+ * because there are many callers or the calls are large. Callers cannot see each other, so this
+ * works like congestion control in TCP: late calls lower the limit by a factor, and timely calls
+ * raise it by one per round trip. Latencies exclude the application's code. Times are in
+ * nanoseconds. Not thread-safe.
  */
 final class CongestionLimit {
   static final int MIN = 4;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the window of a call; see {@link CallWindows}.
+ * Selects the concurrency limit and queue that an API call uses; see {@link CallWindows}.
  *
  * @param subject what the call is addressed to, if that bounds the wait in a queue of its own. Such
  *     calls share one place in the window, so a busy subject delays no other

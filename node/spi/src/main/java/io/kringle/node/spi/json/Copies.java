@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the modified copies in the next version of a value: new objects that hold {@link Parts} of
- * exactly one object of their class, which the next version no longer contains.
+ * Finds out which objects of an updated value are modified copies of earlier ones: new objects that
+ * hold {@link Parts} of exactly one object of their class that is now gone.
  */
 final class Copies {
   private static final JsonNode SEVERAL = MissingNode.getInstance();

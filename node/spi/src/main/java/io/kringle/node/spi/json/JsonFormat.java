@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A mapper, with what is known about the JSON that it writes for each class. Thread-safe. */
+/** A Jackson mapper, with what is known about the JSON it writes for each class. Thread-safe. */
 final class JsonFormat {
   static final JsonFormat DEFAULT = new JsonFormat(DefaultMapper.INSTANCE);
 

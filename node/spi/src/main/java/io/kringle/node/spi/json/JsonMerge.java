@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Carries parts of an earlier JSON document over into a new value, as far as the result still reads
- * as that value.
+ * Keeps the stored JSON that an update has not changed, such as unknown fields, as far as the
+ * result still reads as the new value.
  *
  * <p>The merge compares three trees: the stored one, the type's view of it, and the new value.
  * Where the last two are equal and the stored one differs, it proposes an edit of the new value.

@@ -4,8 +4,8 @@ import io.kringle.common.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that was read so that a function can turn it into its next version. It remembers where
- * the value's objects were, because the function may mutate them.
+ * A deserialized value with the JSON that it came from, as the input of an update function. It
+ * remembers where the value's objects were, because the function may mutate them.
  *
  * @param <T> the type of the value
  */

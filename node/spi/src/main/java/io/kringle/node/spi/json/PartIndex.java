@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traces a value to the stored values from which it has taken its {@link Parts}. It holds no part
- * but as a key of the given map, and is as thread-safe as that map.
+ * Finds the stored values from which an object was derived, by the {@link Parts} they share. It
+ * holds no part but as a key of the given map, and is as thread-safe as that map.
  */
 final class PartIndex {
   /** A value that was read; {@code document} is null if it has no unknown fields. */

@@ -9,9 +9,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parts by which a modified copy can be traced to its source. Each read creates its own
- * strings, lists and nested objects, so a value that holds one of them was derived from that read.
- * Numbers and constants prove nothing.
+ * Finds the strings, lists and nested objects that a modified copy shares with its original. Each
+ * read creates its own strings, lists and nested objects, so a value that holds one of them was
+ * derived from that read. Numbers and constants prove nothing.
  */
 final class Parts {
   private Parts() {}

@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether an object survives its own getters, constructor and setters. It builds a shallow
- * copy as Jackson would, but without JSON, and compares all fields. That finds a field without a
- * getter, and a constructor or setter that changes or rejects this particular value.
+ * Tests whether an object's getters, constructor and setters preserve all its fields. It builds a
+ * shallow copy as Jackson would, but without JSON, and compares all fields. That finds a field
+ * without a getter, and a constructor or setter that changes or rejects this particular value.
  */
 final class PlainObject implements PlainValues.Shape {
   /** Annotations that only name, order or omit properties. */

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers from which keys a node has read values, so that a modified copy that is put back under
- * its key keeps its unknown fields. Thread-safe.
+ * Remembers from which keys a node has read values, so that a modified copy that is put back keeps
+ * the JSON fields that its class does not know. Thread-safe.
  *
  * <p>Reads are remembered only for the classes that have met unknown fields, and only for as long
  * as one of their {@link Parts} lives.

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whose unknown fields each object of a value is written with.
+ * Decides which unknown JSON fields each object of an updated value inherits.
  *
  * <ul>
  *   <li>An object that was read has its own, wherever it is now.

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Collects the properties of one JSON document that its type does not declare. A property is tied
- * to the object that it was read for, not to a position.
+ * Collects the properties of one JSON document that its Java class does not declare. A property is
+ * tied to the object that it was read for, not to a position.
  */
 final class UnknownProperties extends DeserializationProblemHandler {
   private final BiPredicate<Class<?>, String> isWritten;

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Joins the two connections of each circuit at a relay (as in RFC 6062). Confined to the node's
- * event loop; the number of circuits is bounded by the tickets that the relay issues.
+ * Joins the connections of two nodes at a relay, so that they can talk (as in RFC 6062). Confined
+ * to the node's event loop; the number of circuits is bounded by the tickets that the relay issues.
  */
 // Justification: a failed close or move ends in the channel's close future, which is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks the path of one connection: its kind, its round trip, and whether it is still alive.
+ * Tracks whether a connection is direct or relayed, its round trip, and whether it is alive.
  *
  * <p>A NAT forgets a connection without telling either side. So each end of a <em>watched</em>
  * connection gives it up if nothing arrives soon while it <em>expects</em> something: after it has

@@ -13,7 +13,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies the bytes of one end of a circuit or tunnel to the other end. It stops reading while the
+ * Copies the bytes of one end of a relayed connection to the other end. It stops reading while the
  * other end's buffer is full or the circuit is over its rate, so TCP slows the sender down.
  */
 // Justification: a failed write or close closes the channel, and the close is handled.

@@ -16,10 +16,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Finds the members that clients ask for. Requests for one id share a lookup, and lookups are
- * limited to half of the rate that other members allow, so that clients cannot use up this member's
- * own share. A client has shown no token yet, so each address gets half of that rate. Leaves are
- * found without a message, and so without a limit. Confined to the event loop.
+ * Finds the address of the node to which a client wants its connection forwarded. Requests for one
+ * id share a lookup, and lookups are limited to half of the rate that other members allow, so that
+ * clients cannot use up this member's own share. A client has shown no token yet, so each address
+ * gets half of that rate. Leaves are found without a message, and so without a limit. Confined to
+ * the event loop.
  */
 final class MemberLookups {
   private static final int PER_SECOND = 50;

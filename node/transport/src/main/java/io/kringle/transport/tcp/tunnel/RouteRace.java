@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials a member at its advertised address and through entry addresses, in the manner of Happy
- * Eyeballs (RFC 8305). Each attempt starts when the others have failed or have had their head
- * start, and the first connection that leads to the member wins.
+ * Connects to a node both directly and through other nodes, and keeps the first connection, in the
+ * manner of Happy Eyeballs (RFC 8305). Each attempt starts when the others have failed or have had
+ * their head start, and the first connection that leads to the member wins.
  */
 final class RouteRace {
   /** The time before the next attempt joins those that have got no response. */

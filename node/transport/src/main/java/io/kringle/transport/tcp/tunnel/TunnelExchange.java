@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials an address, sends a {@link TunnelRequest} and reads the response. Exactly one callback
- * runs, unless the exchange is cancelled first. The caller sets the timeout.
+ * Asks the node at an address to forward a connection, by sending a {@link TunnelRequest}. Exactly
+ * one callback runs, unless the exchange is cancelled first. The caller sets the timeout.
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

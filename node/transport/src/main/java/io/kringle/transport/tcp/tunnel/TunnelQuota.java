@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Divides the number and the rate of a member's tunnels among the addresses of clients; their
- * tokens pass through a tunnel unseen. An address that is alone gets all of both, because it may be
- * that of a load balancer. Confined to the event loop.
+ * Divides the connections that a node forwards, in number and rate, among client addresses; access
+ * tokens pass through unseen. An address that is alone gets all of both, because it may be that of
+ * a load balancer. Confined to the event loop.
  */
 final class TunnelQuota {
   private final int maxTunnels;

@@ -7,9 +7,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * Asks for a member by its id: a {@link Preamble}, followed by a hash of the ring's id. The
- * response is an {@link Kind#ACCEPT} with the id of the node that has read the request, or a
- * refusal as in a handshake.
+ * Asks a node to forward a connection to the node with an id: a {@link Preamble}, followed by a
+ * hash of the ring's id. The response is an {@link Kind#ACCEPT} with the id of the node that has
+ * read the request, or a refusal as in a handshake.
  *
  * @param isForwarded whether a member sends the request for a client; it is not forwarded again
  */

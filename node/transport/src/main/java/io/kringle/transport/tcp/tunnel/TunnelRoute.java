@@ -5,7 +5,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * The way by which a client's connection leads to a member.
+ * Tells whether a client reaches a node directly, or through which other address.
  *
  * @param address the address that the client has dialled
  * @param entry the member that has accepted the connection there

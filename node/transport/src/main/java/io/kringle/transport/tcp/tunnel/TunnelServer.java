@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the {@link TunnelRequest}s that a member receives: it takes a connection that is meant for
- * itself, and splices any other to the member that it names. Confined to the event loop.
+ * Forwards a client's connection to the node that its {@link TunnelRequest} names, or accepts it if
+ * that is this node. Confined to the event loop.
  *
  * <p>Invariant: a client's bytes go only to an address that the ring has supplied, and only after
  * the node there has confirmed the requested id and ring.

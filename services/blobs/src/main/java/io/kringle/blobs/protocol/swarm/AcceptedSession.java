@@ -7,7 +7,7 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until a peer that has dialled this node names a blob, and then delegates to a link. */
+/** Handles an incoming blob connection until the peer names the blob, and then delegates. */
 final class AcceptedSession implements PeerSession {
   private final Swarms node;
   private final Peer peer;

@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchange of one blob's pieces with one peer. Both directions work alike: the sender offers
- * free slots, the receiver requests a piece for each, and the sender sends them at once. Requests
- * never wait in a queue, so there is nothing to cancel and nothing to flood.
+ * Exchanges the pieces of one blob with one peer, as BitTorrent does. Both directions work alike:
+ * the sender offers free slots, the receiver requests a piece for each, and the sender sends them
+ * at once. Requests never wait in a queue, so there is nothing to cancel and nothing to flood.
  */
 final class Link implements PeerSession {
   /** The idle timeout of a link, which also limits the handshake. */

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Announces a node to the tracker of one blob, and dials the peers that the tracker returns. */
+/** Finds and connects to the peers that have or want one blob, by asking its tracker. */
 final class PeerFinder {
   private static final Duration FIRST_RETRY = Duration.ofMillis(20);
   private static final Duration MAX_RETRY = Duration.ofSeconds(3);

@@ -4,9 +4,9 @@ import io.kringle.blobs.messages.BlobId;
 import java.util.Optional;
 
 /**
- * Receives the events of one {@link PeerConnection}. The host calls it on the thread of {@link
- * Swarms}. Every method may be called after the connection has closed. A session closes its
- * connection if the peer violates the protocol.
+ * Receives the events of one {@link PeerConnection}, which transfers the pieces of a blob. The host
+ * calls it on the thread of {@link Swarms}. Every method may be called after the connection has
+ * closed. A session closes its connection if the peer violates the protocol.
  */
 public interface PeerSession {
   /** Reports that {@link SwarmHost#dial} has succeeded. */

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** One node's part in the distribution of one blob: its pieces, its links and its banned peers. */
+/** One node's part in the peer-to-peer distribution of one blob: its pieces and its peers. */
 final class Swarm {
   /** After this time without a piece, a link gives way to a newcomer. */
   static final Duration GRACE = Duration.ofSeconds(1);

@@ -4,7 +4,7 @@ import io.kringle.common.Ranges;
 import java.time.Duration;
 
 /**
- * The limits of the piece exchange of one node.
+ * The limits of one node's peer-to-peer transfer of blobs.
  *
  * @param maxPeers the maximum number of connections for one blob, at least 2. A node dials until it
  *     has two thirds of them, and leaves the rest to nodes that dial it

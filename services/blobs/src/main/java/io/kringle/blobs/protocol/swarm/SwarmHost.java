@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Provides time, connections and the tracker to the piece exchange of one node, and learns how its
- * downloads end.
+ * Provides time, connections and peer discovery to a node's peer-to-peer transfer of blobs, and
+ * learns how its downloads end.
  *
  * <p>{@link Swarms} and its sessions call the host, and are called by it, on one thread. No method
  * of the host or of a {@link PeerConnection} may call back before it returns.

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Verifies durable and pinned blobs piece by piece, to find damage that no reader has met. */
+/** Verifies the stored blobs piece by piece, to find damage that no reader has met. */
 final class Scrubber {
   /** Enough for 340 GiB a day, at well under one percent of a core. */
   private static final long BYTES_PER_SECOND = 4 << 20;

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /**
- * Stores the marks of a copy: one byte each for the format version, "durable", "pinned", "synced"
- * and "provisional", then one byte per piece. The two values of a mark differ in four bits and
- * neither is zero, so a flipped bit or a lost block never reads as the other value. All methods
- * block.
+ * Stores the flags of a blob's local copy: one byte each for the format version, "durable",
+ * "pinned", "synced" and "provisional", then one byte per piece. The two values of a mark differ in
+ * four bits and neither is zero, so a flipped bit or a lost block never reads as the other value.
+ * All methods block.
  */
 record StateFile(Path path, Manifest manifest) {
   static final int DURABLE = 1;

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Tells a disk that takes no blob at all from a failure of one blob, by writing a file of one byte.
- * After a failure it tries again each second, so the fault ends with its cause. Thread-safe.
+ * Tests whether a disk can store any blob at all, by writing a file of one byte. After a failure it
+ * tries again each second, so the fault ends with its cause. Thread-safe.
  */
 public final class WriteProbe {
   private static final Logger LOG = Logs.get(WriteProbe.class);

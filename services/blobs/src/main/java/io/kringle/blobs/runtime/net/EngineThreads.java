@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking operations of a {@link SwarmEngine}, and fails those that are pending when it
- * closes. An idle pool has no threads.
+ * Runs the blocking disk operations of the blob store ({@link SwarmEngine}), and fails those that
+ * are pending when it closes. An idle pool has no threads.
  */
 // Justification: the ignored stages pass their outcome to the future that is returned.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives pieces on one connection, and passes their chunks to the disk in order.
+ * Receives the pieces of a blob on one connection, and passes them to the disk in order.
  *
  * <p>The peer may send only as many bytes as it has credit for. The download rate and a slow disk
  * hold back credit, not reading, so messages never wait behind unread chunks.

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends pieces on one connection, in chunks, as far as the peer's credit and the upload rate allow.
- * Only one chunk is in the channel's queue at a time, so a message never waits for more.
+ * Sends the pieces of a blob on one connection, as fast as the peer and the upload rate allow. Only
+ * one chunk is in the channel's queue at a time, so a message never waits for more.
  *
  * <p>Without TLS, the kernel copies a chunk from the file to the socket. Either way the event loop
  * reads only from the page cache, because the piece has just been read for its verification.

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Connects a session of the piece exchange to a Netty channel. An invalid frame closes the channel,
- * and so does a peer that leaves 1 MiB of messages unread. The session detects a silent peer. A
- * client gets no piece until it is known to be permitted to read the blob.
+ * Connects the transfer of a blob with one peer to a Netty channel. An invalid frame closes the
+ * channel, and so does a peer that leaves 1 MiB of messages unread. The session detects a silent
+ * peer. A client gets no piece until it is known to be permitted to read the blob.
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Stores the blobs of a real node in files, and exchanges their pieces over side connections. The
+ * Stores the blobs of a real node in files, and exchanges them over dedicated TCP connections. The
  * store and the event loop are created with the first blob or connection.
  */
 // Justification: the ignored stages only release resources, or report through a blob's readers.

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs the piece exchange of a node on the blob event loop, to which it is confined.
+ * Runs a node's peer-to-peer transfer of blobs on the blob event loop, to which it is confined.
  *
  * <p>A blob is open in the swarm from its first use, by this node or a peer, until it has had no
  * download and no peer for five to ten minutes. So idle copies cause no announcements.

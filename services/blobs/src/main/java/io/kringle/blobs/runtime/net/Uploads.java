@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the copies of running puts from being removed. Thread-safe. */
+/** Protects the local copy of a blob from removal while its upload is in progress. Thread-safe. */
 final class Uploads {
   /** The uploads that know their blob. Added to only under the monitor. */
   private final Set<Held> open = ConcurrentHashMap.newKeySet();

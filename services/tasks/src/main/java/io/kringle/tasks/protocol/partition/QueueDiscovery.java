@@ -6,9 +6,9 @@ import io.kringle.tasks.messages.TaskItem;
 import java.util.Optional;
 
 /**
- * Finds the stored tenant queues of a partition for its {@link FairQueue}, by skipping from the
- * first task of one to the next. It pauses at each task that is on disk, because the first tasks of
- * all tenants need not fit in the cache together.
+ * Finds the tenants that have stored tasks in a queue partition, for its {@link FairQueue}, by
+ * skipping from the first task of one to the next. It pauses at each task that is on disk, because
+ * the first tasks of all tenants need not fit in the cache together.
  */
 final class QueueDiscovery {
   private final CollectionView items;

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what is still readable of a partition whose leader has failed. */
+/** Reads what is still readable of a task queue's partition whose code has thrown an exception. */
 public record SuspendedPartition(StoredItems items) {
   private Optional<QueueItem.Metadata> metadata() {
     return items

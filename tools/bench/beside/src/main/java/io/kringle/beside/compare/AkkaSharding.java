@@ -31,8 +31,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs {@link EntityBenchmark} with Akka Cluster Sharding beside it. Akka has its default settings,
- * and a serializer that copies the payload, as Kringle does with a {@code byte[]}.
+ * Runs {@link EntityBenchmark} on both Kringle and Akka Cluster Sharding, to compare them. Akka has
+ * its default settings, and a serializer that copies the payload, as Kringle does with a {@code
+ * byte[]}.
  */
 final class AkkaSharding implements EchoActors {
   private static final EntityTypeKey<Echo> TYPE = EntityTypeKey.create(Echo.class, "echo");

@@ -18,7 +18,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The addresses, files and processes of one cluster on the loopback interface. */
+/** The addresses, files and processes of one benchmarked cluster on the loopback interface. */
 record Deployment(Contender system, Path directory, List<String> addresses) {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 

@@ -22,9 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link TransactionBenchmark} with etcd beside it. A transfer takes two requests to the
- * leader: one reads both accounts, and one writes both if their revisions are unchanged. That check
- * lets the read do without a quorum, and a failed check returns the accounts for the next attempt.
+ * Runs {@link TransactionBenchmark} on both Kringle and etcd, to compare them. A transfer takes two
+ * requests to the leader: one reads both accounts, and one writes both if their revisions are
+ * unchanged. That check lets the read do without a quorum, and a failed check returns the accounts
+ * for the next attempt.
  */
 final class EtcdBank implements Bank.Rival {
   private static final GetOption LOCAL = GetOption.builder().withSerializable(true).build();
