@@ -70,7 +70,8 @@ public final class CallWindows {
       windows.put(lane.name(), window);
     }
     long within = (lane.timeout() == null ? defaultTimeout : lane.timeout()).toNanos();
-    window.enter(new Call<>(lane.subject(), scheduler.now(), within, isCancelled, operation, done));
+    window.enter(
+        new WaitingCall<>(lane.subject(), scheduler.now(), within, isCancelled, operation, done));
   }
 
   /**
@@ -93,7 +94,7 @@ public final class CallWindows {
     }
   }
 
-  private record Call<T>(
+  private record WaitingCall<T>(
       @Nullable Object subject,
       long since,
       long within,
@@ -110,7 +111,7 @@ public final class CallWindows {
   private final class Window {
     private final WindowSize size;
     private final Backlog backlog = new Backlog();
-    private final Deque<Call<?>> line = new ArrayDeque<>();
+    private final Deque<WaitingCall<?>> line = new ArrayDeque<>();
     private final Map<Object, Subject> subjects = new HashMap<>();
     private final Alarm advance = new Alarm(scheduler, this::advance);
     private final Alarm sweep = new Alarm(scheduler, this::sweep);
@@ -145,7 +146,7 @@ public final class CallWindows {
       return size.isFull() || (congestion != null && congestion.isReached(size.running()));
     }
 
-    void enter(Call<?> call) {
+    void enter(WaitingCall<?> call) {
       Subject subject = subjects.get(call.subject());
       if ((line.isEmpty() && !isFull()) || (subject != null && subject.waiting == 0)) {
         begin(call);
@@ -159,7 +160,7 @@ public final class CallWindows {
     }
 
     /** Returns the number of running calls to the subject of a call; 0 if it has none. */
-    private int count(Call<?> call, int waiting, int running) {
+    private int count(WaitingCall<?> call, int waiting, int running) {
       if (call.subject() == null) {
         return 0;
       }
@@ -172,13 +173,13 @@ public final class CallWindows {
       return subject.running;
     }
 
-    private <T> void begin(Call<T> call) {
+    private <T> void begin(WaitingCall<T> call) {
       call.operation().accept(new Place<>(call));
     }
 
     /** The callback of a call that has begun. */
     private final class Place<T> implements Consumer<Result<T>> {
-      private final Call<T> call;
+      private final WaitingCall<T> call;
 
       /** Null if the call shares the place of another, or has left. */
       private WindowSize.@Nullable Start start;
@@ -190,7 +191,7 @@ public final class CallWindows {
       private boolean hasLeft;
       private long resumedAt = scheduler.now();
 
-      Place(Call<T> call) {
+      Place(WaitingCall<T> call) {
         this.call = call;
         start = count(call, 0, 1) > 1 ? null : size.begin(resumedAt);
       }
@@ -259,7 +260,7 @@ public final class CallWindows {
       boolean isCongested = congestion != null && congestion.isInForce();
       size.adjust(!line.isEmpty() && !isCongested, scheduler.now());
       while (!line.isEmpty() && !isFull()) {
-        Call<?> call = line.remove();
+        WaitingCall<?> call = line.remove();
         Failure obstacle = obstacle(call);
         count(call, -1, 0);
         if (obstacle == null) {
@@ -277,7 +278,7 @@ public final class CallWindows {
     private void sweep() {
       List<Runnable> rejections = new ArrayList<>();
       for (int left = line.size(); left > 0; left--) {
-        Call<?> call = line.remove();
+        WaitingCall<?> call = line.remove();
         Failure obstacle = obstacle(call);
         if (obstacle == null) {
           line.add(call);
@@ -296,7 +297,7 @@ public final class CallWindows {
       }
     }
 
-    private @Nullable Failure obstacle(Call<?> call) {
+    private @Nullable Failure obstacle(WaitingCall<?> call) {
       if (call.isCancelled().getAsBoolean()) {
         return cancelled;
       }
