@@ -68,7 +68,9 @@ class StoredData:
 
         for task, body in ((self.delayed, 'later'), (self.due, 'now')):
             status = call('GET', f'/v1/queues/idle/tasks/{task}').json()
-            check_equal((status['state'], status['body']), ('waiting', body), f'the task {body}')
+            # The baseline sends the body as text.
+            stored = status['body'] if isinstance(status['body'], str) else status['body']['value']
+            check_equal((status['state'], stored), ('waiting', body), f'the task {body}')
             check_equal(call('POST', f'/v1/queues/idle/tasks?unique={body}', body).json()['id'], task,
                         'the task with a used unique key')
         added = self.scheduled()

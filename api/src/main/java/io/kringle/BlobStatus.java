@@ -25,5 +25,10 @@ public record BlobStatus(BlobInfo info, List<Copy> nodes) {
    * @param pinned whether the copy is pinned
    * @param pieces the indexes of the verified pieces
    */
-  public record Copy(String node, String name, boolean durable, boolean pinned, BitSet pieces) {}
+  public record Copy(String node, String name, boolean durable, boolean pinned, BitSet pieces) {
+    /** Returns the number of verified pieces. */
+    public int pieceCount() {
+      return pieces.cardinality();
+    }
+  }
 }

@@ -3,12 +3,12 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.KeyLocation;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.http.model.RingJson;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -72,8 +72,7 @@ class NamesOnEverySurfaceTest {
 
     join(node.store().put(key, "from Java: " + key));
     assertThat(http.get("/v1/kv/{key}", key).send().text()).isEqualTo("from Java: " + key);
-    assertThat(http.get("/v1/locate/{key}", key).read(RingJson.Location.class).key())
-        .isEqualTo(key);
+    assertThat(http.get("/v1/locate/{key}", key).read(KeyLocation.class).key()).isEqualTo(key);
   }
 
   @Example

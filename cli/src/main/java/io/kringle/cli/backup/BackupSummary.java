@@ -1,8 +1,8 @@
 package io.kringle.cli.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.kringle.IdRange;
 import io.kringle.cli.support.PartialReads;
-import io.kringle.http.model.RingJson;
 import io.kringle.node.BackupVerifier;
 import io.kringle.node.operations.BackupContents;
 import java.util.List;
@@ -15,7 +15,7 @@ record BackupSummary(
     long items,
     long blobs,
     long bytes,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RingJson.Range> missing,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<IdRange> missing,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingBlobs) {
   private static final int MAX_NAMED_BLOBS = 5;
 
@@ -31,7 +31,7 @@ record BackupSummary(
         counts.items(),
         file.blobs(),
         file.bytes(),
-        RingJson.Range.of(file.missing()),
+        file.missing(),
         file.missingBlobs());
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.cli.backup;
 
 import io.kringle.BlobInfo;
-import io.kringle.blobs.http.BlobJson;
+import io.kringle.BlobStatus;
 import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
@@ -83,7 +83,7 @@ final class BlobBackup implements BackupRun.Blobs {
 
   private Optional<BlobInfo> find(String blob) {
     try {
-      return Optional.of(ring.status(blob).blob());
+      return Optional.of(ring.status(blob).info());
     } catch (CommandFailure failure) {
       if (failure.exit() == Exit.NOT_FOUND) {
         return Optional.empty();
@@ -125,9 +125,9 @@ final class BlobBackup implements BackupRun.Blobs {
   /** Saves the time that a download would wait for its first piece. */
   private boolean hasNoCopy(String id) {
     try {
-      BlobJson.Status status = ring.status(id);
-      return status.blob().pieces() > 0
-          && status.nodes().stream().allMatch(copy -> copy.pieces() == 0);
+      BlobStatus status = ring.status(id);
+      return status.info().pieces() > 0
+          && status.nodes().stream().allMatch(copy -> copy.pieceCount() == 0);
     } catch (CommandFailure unknown) {
       return false;
     }
@@ -174,9 +174,9 @@ final class BlobBackup implements BackupRun.Blobs {
   }
 
   private boolean lacksContent(String id) {
-    BlobJson.Status status = ring.status(id);
+    BlobStatus status = ring.status(id);
     return status.nodes().stream()
-        .noneMatch(copy -> copy.durable() && copy.pieces() == status.blob().pieces());
+        .noneMatch(copy -> copy.durable() && copy.pieceCount() == status.info().pieces());
   }
 
   /** Prints a note about the content of all blobs to standard error, if the ring has any. */

@@ -56,8 +56,7 @@ final class HttpBackupEndpoint implements BackupEndpoint {
     return send(
             request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
             failure -> isPartial ? failure : PartialReads.withHint(failure))
-        .as(BackupJson.Page.class)
-        .toApi();
+        .as(BackupService.Page.class);
   }
 
   @Override

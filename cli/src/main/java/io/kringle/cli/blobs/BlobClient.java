@@ -2,6 +2,7 @@ package io.kringle.cli.blobs;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
+import io.kringle.BlobStatus;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.NodeClient;
@@ -52,8 +53,8 @@ public final class BlobClient {
     return new BlobDownload(node.get(BlobPaths.BLOB, blob).download());
   }
 
-  public BlobJson.Status status(String blob) {
-    return node.get(BlobPaths.STATUS, blob).read(BlobJson.Status.class);
+  public BlobStatus status(String blob) {
+    return node.get(BlobPaths.STATUS, blob).read(BlobStatus.class);
   }
 
   /** Makes all nodes, or those with a tag, download a blob, and passes on each node's result. */

@@ -2,8 +2,8 @@ package io.kringle.cli.blobs;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
+import io.kringle.BlobStatus;
 import io.kringle.Finding;
-import io.kringle.blobs.http.BlobJson;
 import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
@@ -178,17 +178,17 @@ public final class BlobCommand {
   void stat(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "ID|NAME", description = BLOB) String blob) {
-    BlobJson.Status status = new BlobClient(node.client()).status(blob);
+    BlobStatus status = new BlobClient(node.client()).status(blob);
     TextTable table = new TextTable("NODE", "PIECES", "KEPT AS");
-    for (BlobJson.Copy copy : status.nodes()) {
+    for (BlobStatus.Copy copy : status.nodes()) {
       String kind = copy.durable() ? "durable copy" : "cache";
       table.add(
           copy.name(),
-          copy.pieces() + "/" + status.blob().pieces(),
+          copy.pieceCount() + "/" + status.info().pieces(),
           copy.pinned() ? kind + ", pinned" : kind);
     }
     String nodes = status.nodes().isEmpty() ? "no reachable node has this blob" : table.toString();
-    node.print(status, format(status.blob()) + "\n" + nodes);
+    node.print(status, format(status.info()) + "\n" + nodes);
   }
 
   @Command(description = "Download a blob to the node, and exempt it from eviction there.")

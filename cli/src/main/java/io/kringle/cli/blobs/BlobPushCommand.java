@@ -1,5 +1,6 @@
 package io.kringle.cli.blobs;
 
+import io.kringle.BlobStatus;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.CommandFailure;
@@ -70,18 +71,18 @@ final class BlobPushCommand implements Runnable {
 
   /** Shows the average progress of the nodes that are still downloading. */
   private void showProgress(BlobClient blobs, CompletableFuture<BlobJson.Pushed> push) {
-    try (Progress bar = Progress.onTerminal("bytes per node", blobs.status(blob).blob().length())) {
+    try (Progress bar = Progress.onTerminal("bytes per node", blobs.status(blob).info().length())) {
       boolean isDone = false;
       while (!isDone) {
         isDone = push.thenApply(any -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
-        BlobJson.Status status = blobs.status(blob);
+        BlobStatus status = blobs.status(blob);
         double pieces =
             status.nodes().stream()
-                .mapToInt(BlobJson.Copy::pieces)
-                .filter(count -> count < status.blob().pieces())
+                .mapToInt(BlobStatus.Copy::pieceCount)
+                .filter(count -> count < status.info().pieces())
                 .average()
-                .orElse(push.isDone() ? status.blob().pieces() : 0);
-        bar.accept((long) (status.blob().length() * pieces / Math.max(1, status.blob().pieces())));
+                .orElse(push.isDone() ? status.info().pieces() : 0);
+        bar.accept((long) (status.info().length() * pieces / Math.max(1, status.info().pieces())));
       }
     } catch (CommandFailure noStatus) {
       // The push goes on without a bar, and reports its own failure.

@@ -1,5 +1,6 @@
 package io.kringle.cli.caches;
 
+import io.kringle.CacheStatus;
 import io.kringle.caches.http.CacheJson;
 import io.kringle.caches.http.CachePaths;
 import io.kringle.cli.client.ClientOptions;
@@ -33,17 +34,15 @@ public final class CacheCommand {
   private static String format(CacheJson.Listing listing) {
     TextTable table =
         new TextTable("CACHE", "ENTRIES", "SIZE", "MAXIMUM", "READS", "HIT RATE", "EVICTIONS");
-    for (CacheJson.Summary cache : listing.caches()) {
+    for (CacheStatus cache : listing.caches()) {
+      long reads = cache.hits() + cache.misses();
       table.add(
           cache.name(),
           cache.entries(),
           TextTable.size(cache.bytes()),
-          cache.maxBytes().map(TextTable::size).orElse(NONE),
-          cache.hits() + cache.misses(),
-          cache
-              .hitRate()
-              .map(rate -> String.format(Locale.ROOT, "%.1f%%", 100 * rate))
-              .orElse(NONE),
+          cache.maxBytes().isPresent() ? TextTable.size(cache.maxBytes().getAsLong()) : NONE,
+          reads,
+          reads > 0 ? String.format(Locale.ROOT, "%.1f%%", 100 * cache.hitRate()) : NONE,
           cache.evictions());
     }
     return listing.caches().isEmpty() ? "no caches" : table.toString();

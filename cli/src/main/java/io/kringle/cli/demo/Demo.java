@@ -1,5 +1,6 @@
 package io.kringle.cli.demo;
 
+import io.kringle.KeyLocation;
 import io.kringle.NodeInfo;
 import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.NodeClient;
@@ -110,7 +111,7 @@ final class Demo {
       lookups.submit(
           node.get(AdminPaths.LOCATE, key),
           response -> {
-            int hops = response.as(RingJson.Location.class).hops().orElse(-1);
+            int hops = response.as(KeyLocation.class).hops().orElse(-1);
             byHops.merge(hops, 1, Integer::sum);
           });
     }
@@ -182,8 +183,8 @@ final class Demo {
   }
 
   private String leaderOf(String key, NodeClient node) {
-    RingJson.Location location = node.get(AdminPaths.LOCATE, key).read(RingJson.Location.class);
-    return ring.nameOf(location.leader().map(NodeInfo.Member::id).orElse(""));
+    KeyLocation location = node.get(AdminPaths.LOCATE, key).read(KeyLocation.class);
+    return ring.nameOf(location.replica().leader().orElse(""));
   }
 
   private void readBack(List<UnicodeRecords.Row> records) {
@@ -266,8 +267,8 @@ final class Demo {
   }
 
   private void printRecordCount(String name) {
-    RingJson.Node view = ring.client(name).get(AdminPaths.NODE).read(RingJson.Node.class);
-    long records = view.arcs().stream().mapToLong(RingJson.Replica::records).sum();
+    NodeInfo view = ring.client(name).get(AdminPaths.NODE).read(NodeInfo.class);
+    long records = view.arcs().stream().mapToLong(NodeInfo.Replica::records).sum();
     print("  %s leads its arc and stores about %,d records", name, records);
     DemoFailure.unless(records > 0, name + " has no records");
   }

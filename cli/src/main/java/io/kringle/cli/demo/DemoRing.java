@@ -1,6 +1,7 @@
 package io.kringle.cli.demo;
 
 import io.kringle.Kringle;
+import io.kringle.NodeInfo;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
@@ -165,7 +166,7 @@ final class DemoRing implements AutoCloseable {
     if (node.get(AdminPaths.NODES).read(RingJson.Ring.class).nodes().size() != live().size()) {
       return false;
     }
-    RingJson.Node view = node.get(AdminPaths.NODE).read(RingJson.Node.class);
+    NodeInfo view = node.get(AdminPaths.NODE).read(NodeInfo.class);
     Optional<String> self = Optional.of(view.id());
     return view.arcs().stream()
             .allMatch(arc -> arc.learners().isEmpty() && arc.leader().isPresent())

@@ -2,7 +2,9 @@ package io.kringle.cli.entities;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.DurationText;
+import io.kringle.EntityBacklog;
 import io.kringle.EntityType;
+import io.kringle.EntityTypeStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
@@ -100,7 +102,7 @@ public final class EntityCommand {
   private static String format(EntityJson.Listing listing) {
     TextTable table =
         new TextTable("TYPE", "MEMBERS", "ACTIVE", "ACTIVATIONS", "MESSAGES", "LARGEST MAILBOX");
-    for (EntityJson.Summary type : listing.types()) {
+    for (EntityTypeStatus type : listing.types()) {
       table.add(
           type.name(),
           type.members(),
@@ -116,31 +118,30 @@ public final class EntityCommand {
   void backlog(@Mixin ClientOptions node, @Mixin Address entity) {
     node.print(
         node.client().get(EntityPaths.ENTITY, entity.type, entity.key),
-        EntityJson.Backlog.class,
+        EntityBacklog.class,
         EntityCommand::formatBacklog);
   }
 
-  private static String formatBacklog(EntityJson.Backlog backlog) {
+  private static String formatBacklog(EntityBacklog backlog) {
     TextTable timers = new TextTable("TIMER", "DUE IN", "COMMAND");
-    for (EntityJson.Timer timer : backlog.timers()) {
-      timers.add(timer.name(), time(timer.remainingMillis()), shown(timer.command()));
+    for (EntityBacklog.Timer timer : backlog.timers()) {
+      timers.add(timer.name(), time(timer.remaining()), shown(timer.command()));
     }
     TextTable messages = new TextTable("MESSAGE", "TO TYPE", "TO KEY", "AGE", "COMMAND");
-    for (EntityJson.Outgoing each : backlog.messages()) {
-      messages.add(
-          each.id(), each.type(), each.key(), time(each.ageMillis()), shown(each.command()));
+    for (EntityBacklog.Message each : backlog.messages()) {
+      messages.add(each.id(), each.type(), each.key(), time(each.age()), shown(each.command()));
     }
     return (backlog.timers().isEmpty() ? "no timers" : timers.toString().stripTrailing())
         + "\n\n"
         + (backlog.messages().isEmpty() ? "no messages" : messages.toString());
   }
 
-  private static String time(long millis) {
-    return DurationText.of(Duration.ofSeconds(millis / 1_000));
+  private static String time(Duration time) {
+    return DurationText.of(Duration.ofSeconds(time.toSeconds()));
   }
 
-  private static String shown(JsonBytes command) {
-    String text = command.value().orElse("(binary)");
+  private static String shown(byte[] command) {
+    String text = JsonBytes.of(command).value().orElse("(binary)");
     return text.length() <= MAX_SHOWN_CHARACTERS
         ? text
         : text.substring(0, MAX_SHOWN_CHARACTERS) + "...";

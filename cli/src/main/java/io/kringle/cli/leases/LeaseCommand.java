@@ -1,6 +1,7 @@
 package io.kringle.cli.leases;
 
 import io.kringle.DurationText;
+import io.kringle.LeaseStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Pager;
@@ -20,8 +21,8 @@ import picocli.CommandLine.Parameters;
     description = "Run a command under a lease; list and revoke leases.",
     subcommands = LeaseRunCommand.class)
 public final class LeaseCommand {
-  static String describe(LeaseJson.Held lease) {
-    Duration age = Duration.ofMillis(lease.ageMillis());
+  static String describe(LeaseStatus lease) {
+    Duration age = lease.age();
     return "held by %s, token %s, age %s:%02d:%02d, ttl %s%s%s"
         .formatted(
             TerminalEscapes.text(
@@ -31,12 +32,12 @@ public final class LeaseCommand {
             age.toHours(),
             age.toMinutesPart(),
             age.toSecondsPart(),
-            DurationText.of(Duration.ofMillis(lease.ttlMillis())),
+            DurationText.of(lease.ttl()),
             lease.waiters() == 0 ? "" : ", " + Plural.of(lease.waiters(), "waiter"),
             lease.revoked() ? ", revoked" : "");
   }
 
-  private static String format(LeaseJson.Held lease) {
+  private static String format(LeaseStatus lease) {
     return TerminalEscapes.text(lease.name()) + ": " + describe(lease);
   }
 
@@ -57,8 +58,7 @@ public final class LeaseCommand {
   void show(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "NAME", description = "The lease.") String name) {
-    node.print(
-        node.client().get(LeasePaths.LEASE, name), LeaseJson.Held.class, LeaseCommand::format);
+    node.print(node.client().get(LeasePaths.LEASE, name), LeaseStatus.class, LeaseCommand::format);
   }
 
   @Command(
@@ -80,8 +80,7 @@ public final class LeaseCommand {
           Optional<Long> fence) {
     NodeClient client = node.client();
     long token =
-        fence.orElseGet(
-            () -> client.get(LeasePaths.LEASE, name).read(LeaseJson.Held.class).token());
+        fence.orElseGet(() -> client.get(LeasePaths.LEASE, name).read(LeaseStatus.class).token());
     client.post(LeasePaths.REVOKE, name, Long.toString(token)).send();
   }
 }

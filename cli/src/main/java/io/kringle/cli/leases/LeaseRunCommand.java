@@ -1,12 +1,12 @@
 package io.kringle.cli.leases;
 
+import io.kringle.DetachedLease;
 import io.kringle.KringleLeases;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.worker.Executables;
 import io.kringle.http.model.AdminPaths;
-import io.kringle.leases.http.LeaseJson;
 import io.kringle.leases.http.LeasePaths;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -85,7 +85,7 @@ final class LeaseRunCommand implements Callable<Integer> {
     selectResponsive(nodes);
     String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
     String path = isPool ? LeasePaths.POOL : LeasePaths.LEASE;
-    LeaseJson.Granted granted =
+    DetachedLease granted =
         new LeaseWaiter(
                 nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
             .acquire(capped(wait));

@@ -1,5 +1,6 @@
 package io.kringle.cli.leases;
 
+import io.kringle.DetachedLease;
 import io.kringle.DurationText;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -31,14 +32,14 @@ final class LeaseWaiter {
   }
 
   /** Returns the lease, or throws a {@link CommandFailure}. */
-  LeaseJson.Granted acquire(Duration wait) throws InterruptedException {
+  DetachedLease acquire(Duration wait) throws InterruptedException {
     long end = System.nanoTime() + wait.toNanos();
     int failures = 0;
     while (true) {
       try {
         long left = Math.max(0, end - System.nanoTime());
         Duration part = Duration.ofNanos(Math.min(left, LeaseJson.MAX_WAIT.toNanos()));
-        Optional<LeaseJson.Granted> granted = attempt(part);
+        Optional<DetachedLease> granted = attempt(part);
         if (granted.isPresent()) {
           return granted.get();
         } else if (part.toNanos() == left) {
@@ -61,7 +62,7 @@ final class LeaseWaiter {
   }
 
   /** Returns empty if the lease does not become free in time. */
-  private Optional<LeaseJson.Granted> attempt(Duration wait) {
+  private Optional<DetachedLease> attempt(Duration wait) {
     NodeRequest acquire = request.apply(nodes.pinned()).param("wait", wait).waitLonger(wait);
     NodeResponse response = acquire.exchangeWhileAlive(PROBE_INTERVAL);
     if (response.status() == 502 || response.status() == 504) {
@@ -70,6 +71,6 @@ final class LeaseWaiter {
     return response.status() == 409
             && "urn:kringle:timeout".equals(response.as(ProblemJson.class).type())
         ? Optional.empty()
-        : Optional.of(response.requireSuccess().as(LeaseJson.Granted.class));
+        : Optional.of(response.requireSuccess().as(DetachedLease.class));
   }
 }

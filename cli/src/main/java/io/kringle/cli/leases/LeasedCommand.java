@@ -1,12 +1,12 @@
 package io.kringle.cli.leases;
 
+import io.kringle.DetachedLease;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.process.ProcessTree;
 import io.kringle.cli.process.Watchdog;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.CommandEnvironment;
-import io.kringle.leases.http.LeaseJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ final class LeasedCommand {
   }
 
   /** Runs the program, releases the lease, and returns the exit code for this process. */
-  int run(NodeClient nodes, LeaseJson.Granted granted, Duration ttl)
+  int run(NodeClient nodes, DetachedLease granted, Duration ttl)
       throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "kringle-finish"));
     try (Watchdog watchdog = Watchdog.start(ttl)) {
@@ -62,8 +62,7 @@ final class LeasedCommand {
     }
   }
 
-  private int runUnder(
-      RenewedLease lease, LeaseJson.Granted granted, Duration ttl, Watchdog watchdog)
+  private int runUnder(RenewedLease lease, DetachedLease granted, Duration ttl, Watchdog watchdog)
       throws IOException, InterruptedException {
     NanoDeadlines.await(
         CompletableFuture.anyOf(lease.start(), lease.rejection(), signal),
@@ -81,7 +80,7 @@ final class LeasedCommand {
     return supervise(process, lease, watchdog);
   }
 
-  private Process start(LeaseJson.Granted granted) throws IOException {
+  private Process start(DetachedLease granted) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     CommandEnvironment.restore(builder.environment());
     builder.environment().put("KRINGLE_FENCE", Long.toString(granted.token()));

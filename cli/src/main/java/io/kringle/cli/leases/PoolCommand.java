@@ -1,5 +1,7 @@
 package io.kringle.cli.leases;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kringle.PoolStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Pager;
@@ -73,13 +75,20 @@ public final class PoolCommand {
             LeaseJson.ResourcePage.class,
             LeaseJson.ResourcePage::next)
         .forEach(
-            page -> page.resources().forEach(resource -> node.print(resource, format(resource))));
+            page ->
+                page.pool()
+                    .resources()
+                    .forEach(
+                        resource -> node.print(new Line(pool, resource), format(pool, resource))));
   }
 
-  private static String format(LeaseJson.Pooled resource) {
+  /** A resource with the name of its pool, because the command lists several pools. */
+  record Line(String pool, @JsonUnwrapped PoolStatus.Member member) {}
+
+  private static String format(String pool, PoolStatus.Member resource) {
     return "%s: %s: %s%s"
         .formatted(
-            TerminalEscapes.text(resource.pool()),
+            TerminalEscapes.text(pool),
             TerminalEscapes.text(resource.resource()),
             resource.lease().map(LeaseCommand::describe).orElse("free"),
             resource.removed() ? ", removed" : "");

@@ -1,10 +1,10 @@
 package io.kringle.cli.leases;
 
+import io.kringle.DetachedLease;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
-import io.kringle.leases.http.LeaseJson;
 import io.kringle.leases.http.LeasePaths;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class RenewedLease {
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeClient nodes;
-  private final LeaseJson.Granted granted;
+  private final DetachedLease granted;
   private final long ttlNanos;
   private final LongConsumer onRenewal;
   private final Thread renewer = new Thread(this::keepRenewing, "kringle-renew");
@@ -43,7 +43,7 @@ final class RenewedLease {
   private volatile String lastFailure = "no node responded";
 
   /** Creates the lease; {@code onRenewal} receives each new {@link #killAt} before it applies. */
-  RenewedLease(NodeClient nodes, LeaseJson.Granted granted, Duration ttl, LongConsumer onRenewal) {
+  RenewedLease(NodeClient nodes, DetachedLease granted, Duration ttl, LongConsumer onRenewal) {
     this.nodes = nodes;
     this.granted = granted;
     this.ttlNanos = ttl.toNanos();
@@ -125,8 +125,7 @@ final class RenewedLease {
       lastFailure = response.problem();
       return false;
     }
-    long validNanos =
-        Duration.ofMillis(response.as(LeaseJson.Granted.class).validMillis()).toNanos();
+    long validNanos = response.as(DetachedLease.class).validFor().toNanos();
     long deadline = sentAt + validNanos - ttlNanos / 20;
     onRenewal.accept(deadline);
     killAt.accumulateAndGet(deadline, NanoDeadlines::later);

@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import io.kringle.IdRange;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.http.model.AdminPaths;
@@ -29,9 +30,8 @@ public final class ArcCommand implements Runnable {
   void list(@Mixin ClientOptions node) {
     RingJson.Ring ring = RingPages.read(node.client());
     ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));
-    for (RingJson.Range gap : ring.gaps()) {
-      node.print(
-          new Gap(gap.from(), gap.to(), "gap"), ArcFormatter.format(gap.toApi(), ring.partial()));
+    for (IdRange gap : ring.gaps()) {
+      node.print(new Gap(gap.from(), gap.to(), "gap"), ArcFormatter.format(gap, ring.partial()));
     }
   }
 

@@ -1,8 +1,8 @@
 package io.kringle.cli.node;
 
 import io.kringle.IdRange;
+import io.kringle.NodeInfo;
 import io.kringle.cli.support.LineWrapper;
-import io.kringle.http.model.RingJson;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +13,7 @@ final class ArcFormatter {
 
   private ArcFormatter() {}
 
-  static String format(RingJson.Replica arc) {
+  static String format(NodeInfo.Replica arc) {
     List<String> header =
         List.of(
             arc.number(),
@@ -21,8 +21,8 @@ final class ArcFormatter {
             "term " + arc.term(),
             "leader " + arc.leader().map(ArcFormatter::shortId).orElse("unknown"));
     List<String> members = new ArrayList<>();
-    arc.members().forEach(member -> members.add(member(member)));
-    arc.learners().forEach(learner -> members.add("(" + member(learner) + ")"));
+    arc.members().forEach(member -> members.add(member(arc, member)));
+    arc.learners().forEach(learner -> members.add("(" + member(arc, learner) + ")"));
     String indent = " ".repeat(INDENT);
     return LineWrapper.lines("  ", INDENT, "  ", header)
         + LineWrapper.lines(indent + "members ", INDENT + "members ".length(), " ", members)
@@ -46,8 +46,8 @@ final class ArcFormatter {
     return problems.isEmpty() ? state : state + ": " + String.join("; ", problems);
   }
 
-  private static String member(RingJson.Member member) {
-    long lag = member.lag().orElse(0);
+  private static String member(NodeInfo.Replica arc, NodeInfo.Member member) {
+    long lag = arc.lagOf(member.id()).orElse(0);
     return shortId(member.id()) + (lag > 0 ? "-" + lag : "");
   }
 

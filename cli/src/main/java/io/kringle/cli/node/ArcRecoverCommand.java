@@ -1,16 +1,21 @@
 package io.kringle.cli.node;
 
+import io.kringle.ArcRecovery;
+import io.kringle.GapRecovery;
+import io.kringle.IdRange;
+import io.kringle.NodeInfo;
+import io.kringle.RingMember;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -65,11 +70,11 @@ final class ArcRecoverCommand implements Callable<Integer> {
       return recoverGap();
     }
     ArgumentChecks.matches("[0-9A-Fa-f]{1,16}", "ARC", "a hexadecimal number from 'arc list'", arc);
-    RingJson.Recovery recovery =
+    ArcRecovery recovery =
         node.singleClient()
             .post(AdminPaths.ARC_RECOVERY, arc)
             .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
-            .read(RingJson.Recovery.class);
+            .read(ArcRecovery.class);
     node.print(recovery, format(recovery));
     return exitCode(recovery.recovered(), recovery.obstacles());
   }
@@ -89,17 +94,17 @@ final class ArcRecoverCommand implements Callable<Integer> {
     String to = arc.substring(dots + 2);
     NodeClient client = node.singleClient();
     // The node explains why a range that matches no gap is refused.
-    RingJson.Range range =
+    IdRange range =
         RingPages.read(client).gaps().stream()
             .filter(each -> each.from().startsWith(from) && each.to().startsWith(to))
             .findFirst()
-            .orElse(new RingJson.Range(padded(from), padded(to), Optional.empty()));
-    RingJson.RecoveredGap gap =
+            .orElse(new IdRange(padded(from), padded(to)));
+    GapRecovery gap =
         client
             .post(AdminPaths.GAP_RECOVERY)
             .json(new RingJson.GapRequest(range.from(), range.to(), acceptDataLoss))
             .timeout(Duration.ofMinutes(1))
-            .read(RingJson.RecoveredGap.class);
+            .read(GapRecovery.class);
     node.print(gap, format(gap));
     return exitCode(gap.recovered(), gap.obstacles());
   }
@@ -108,16 +113,22 @@ final class ArcRecoverCommand implements Callable<Integer> {
     return prefix + "0".repeat(2 * Id.BYTES - prefix.length());
   }
 
-  private static String format(RingJson.RecoveredGap gap) {
-    List<String> range = List.of(gap.from(), "to " + gap.to());
+  private static String format(GapRecovery gap) {
+    List<String> range = List.of(gap.range().from(), "to " + gap.range().to());
     StringBuilder text = new StringBuilder(LineWrapper.lines("gap      ", INDENT, "  ", range));
-    for (RingJson.Absent member : gap.absent()) {
-      List<String> fields = List.of(member.name(), member.endpoint(), member.state());
+    for (RingMember member : gap.absent()) {
+      List<String> fields =
+          List.of(member.name(), member.endpoint(), HttpJson.name(member.state()));
       text.append(LineWrapper.lines("absent   ", INDENT + 2, "  ", fields));
     }
     if (gap.recovered()) {
       text.append("recovered: the range is empty and usable. To bring its records back:\n")
-          .append("  kringle restore FILE --merge-range " + gap.from() + ".." + gap.to() + "\n")
+          .append(
+              "  kringle restore FILE --merge-range "
+                  + gap.range().from()
+                  + ".."
+                  + gap.range().to()
+                  + "\n")
           .append(LineWrapper.words("", 0, SIDE_EFFECTS));
     } else if (gap.obstacles().isEmpty()) {
       text.append(
@@ -141,22 +152,23 @@ final class ArcRecoverCommand implements Callable<Integer> {
         .collect(Collectors.joining("", "Recovery would be rejected:\n", ""));
   }
 
-  static String format(RingJson.Recovery recovery) {
-    List<String> range = List.of(recovery.number(), recovery.from(), "to " + recovery.to());
+  static String format(ArcRecovery recovery) {
+    NodeInfo.Replica replica = recovery.arc();
+    List<String> range = List.of(replica.number(), replica.from(), "to " + replica.to());
     StringBuilder text = new StringBuilder(LineWrapper.lines("arc      ", INDENT, "  ", range));
-    text.append("records  about " + recovery.records() + "\n");
+    text.append("records  about " + replica.records() + "\n");
     text.append(
         "last     entry " + recovery.lastIndex() + " of term " + recovery.lastTerm() + "\n");
     String label = "members  ";
-    for (RingJson.MemberState member : recovery.members()) {
-      List<String> fields = List.of(member.id(), member.endpoint(), member.state());
+    for (ArcRecovery.Member member : recovery.members()) {
+      List<String> fields = List.of(member.node().id(), member.node().endpoint(), member.state());
       text.append(LineWrapper.lines(label, INDENT + 2, "  ", fields));
       label = " ".repeat(INDENT);
     }
     return text.append(verdict(recovery)).toString().stripTrailing();
   }
 
-  private static String verdict(RingJson.Recovery recovery) {
+  private static String verdict(ArcRecovery recovery) {
     if (recovery.recovered()) {
       return "recovered: this replica is now the only member; new members will be added";
     }

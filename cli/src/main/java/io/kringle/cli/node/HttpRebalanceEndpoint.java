@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -44,19 +45,7 @@ final class HttpRebalanceEndpoint implements RebalanceEndpoint {
   public Survey survey() {
     RingJson.Ring ring =
         RingPages.read(client, page -> read(page.waitLonger(LISTING_TIME), RingJson.Ring.class));
-    List<RingMember> nodes =
-        ring.nodes().stream()
-            .map(
-                node ->
-                    new RingMember(
-                        node.id(),
-                        node.endpoint(),
-                        node.name(),
-                        List.of(),
-                        node.version(),
-                        RingMember.State.UP,
-                        node.zone().orElse("")))
-            .toList();
+    List<RingMember> nodes = ring.nodes().stream().map(NodeInfo::member).toList();
     return new Survey(nodes, ring.total(), ring.health().problems(), ring.health().risks());
   }
 

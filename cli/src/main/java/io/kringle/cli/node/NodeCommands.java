@@ -1,6 +1,8 @@
 package io.kringle.cli.node;
 
+import io.kringle.KeyLocation;
 import io.kringle.LeaveProgress;
+import io.kringle.NodeInfo;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
@@ -47,31 +49,33 @@ public final class NodeCommands {
   static void locate(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "KEY", description = "The key.") String key) {
-    node.print(
-        node.client().get(AdminPaths.LOCATE, key), RingJson.Location.class, NodeCommands::format);
+    node.print(node.client().get(AdminPaths.LOCATE, key), KeyLocation.class, NodeCommands::format);
   }
 
-  static String format(RingJson.Location location) {
-    RingJson.Range arc = location.arc();
+  static String format(KeyLocation location) {
+    NodeInfo.Replica arc = location.replica();
     Optional<List<String>> leader =
-        location.leader().map(peer -> List.of(peer.id(), peer.endpoint()));
+        arc.members().stream()
+            .filter(peer -> arc.leader().equals(Optional.of(peer.id())))
+            .findFirst()
+            .map(peer -> List.of(peer.id(), peer.endpoint()));
     StringBuilder text = new StringBuilder();
     text.append(row("key      ", List.of(TerminalEscapes.text(location.key()))));
     text.append(row("id       ", List.of(location.id())));
-    text.append(row("arc      ", List.of(arc.number().orElse(""), arc.from(), "to " + arc.to())));
-    text.append(row("term     ", List.of(String.valueOf(location.term()))));
+    text.append(row("arc      ", List.of(arc.number(), arc.from(), "to " + arc.to())));
+    text.append(row("term     ", List.of(String.valueOf(arc.term()))));
     text.append(row("daddy    ", leader.orElse(List.of("unknown"))));
     String label = "members  ";
-    for (RingJson.Member member : location.members()) {
-      text.append(row(label, fields(member)));
+    for (NodeInfo.Member member : arc.members()) {
+      text.append(row(label, fields(arc, member)));
       label = INDENT;
     }
-    for (RingJson.Member learner : location.learners()) {
-      List<String> fields = fields(learner);
+    for (NodeInfo.Member learner : arc.learners()) {
+      List<String> fields = fields(arc, learner);
       fields.add("catching up");
       text.append(row(label, fields));
     }
-    String health = ArcFormatter.health(location.health(), location.problems());
+    String health = ArcFormatter.health(arc.health(), arc.problems());
     return text + LineWrapper.words("health   ", INDENT.length(), health).stripTrailing();
   }
 
@@ -79,10 +83,11 @@ public final class NodeCommands {
     return LineWrapper.lines(label, INDENT.length(), "  ", fields);
   }
 
-  private static List<String> fields(RingJson.Member member) {
+  private static List<String> fields(NodeInfo.Replica arc, NodeInfo.Member member) {
     List<String> fields = new ArrayList<>(List.of(member.id(), member.endpoint()));
-    if (member.lag().orElse(0) > 0) {
-      fields.add(member.lag().getAsLong() + " entries behind");
+    long lag = arc.lagOf(member.id()).orElse(0);
+    if (lag > 0) {
+      fields.add(lag + " entries behind");
     }
     return fields;
   }

@@ -1,7 +1,10 @@
 package io.kringle.cli.node;
 
+import io.kringle.NodeInfo;
+import io.kringle.RingMember;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
+import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -10,7 +13,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * Draws the ring as text: a circle, then the nodes, then the arcs. The circle runs clockwise from
@@ -32,7 +34,7 @@ public final class RingDiagram {
 
   /** Returns the diagram, wrapped at 80 columns. */
   public static String of(RingJson.Ring ring) {
-    List<RingJson.Node> nodes =
+    List<NodeInfo> nodes =
         ring.nodes().stream().sorted(Comparator.comparing(node -> Id.ofHex(node.id()))).toList();
     StringBuilder text = new StringBuilder();
     boolean drawn = nodes.size() <= MAX_DRAWN_NODES;
@@ -50,38 +52,41 @@ public final class RingDiagram {
     return text.toString();
   }
 
-  private static Arc arc(RingJson.Node node) {
-    return new Arc(Id.ofHex(node.arc().from()), Id.ofHex(node.arc().to()));
+  private static Arc arc(NodeInfo node) {
+    return new Arc(Id.ofHex(node.from()), Id.ofHex(node.to()));
   }
 
-  private static String lines(String symbol, RingJson.Node node) {
+  private static String lines(String symbol, NodeInfo node) {
     String range = arc(node).from().brief() + " to " + arc(node).to().brief();
     String owns = String.format(Locale.ROOT, "owns %s, %.1f %%", range, 100 * share(node));
     List<String> fields = List.of(node.id(), node.endpoint(), owns);
-    return LineWrapper.lines("  " + symbol + "  ", INDENT, "  ", fields)
-        + profile(node.name(), node.state(), node.version(), node.zone(), node.tags());
+    return LineWrapper.lines("  " + symbol + "  ", INDENT, "  ", fields) + profile(node.member());
   }
 
-  private static String lines(RingJson.Absent node) {
+  private static String lines(RingMember node) {
     return LineWrapper.lines("  ?  ", INDENT, "  ", List.of(node.id(), node.endpoint()))
-        + profile(node.name(), node.state(), node.version(), node.zone(), node.tags());
+        + profile(node);
   }
 
-  private static String profile(
-      String name, String state, String version, Optional<String> zone, List<String> tags) {
-    List<String> parts = new ArrayList<>(List.of(name, state, "version " + version));
-    zone.ifPresent(each -> parts.add("zone " + each));
-    tags.forEach(tag -> parts.add("[" + tag + "]"));
+  private static String profile(RingMember node) {
+    List<String> parts =
+        new ArrayList<>(
+            List.of(
+                node.name(),
+                HttpJson.name(node.state()),
+                "version " + node.version(),
+                "zone " + node.zone()));
+    node.tags().forEach(tag -> parts.add("[" + tag + "]"));
     return LineWrapper.lines(" ".repeat(INDENT), INDENT, "  ", parts);
   }
 
   /** Returns the fraction of all ids that a node owns. */
-  static double share(RingJson.Node node) {
+  static double share(NodeInfo node) {
     return fraction(arc(node));
   }
 
   /** Returns the fraction of all ids in an arc. */
-  static double share(RingJson.Replica arc) {
+  static double share(NodeInfo.Replica arc) {
     return fraction(new Arc(Id.ofHex(arc.from()), Id.ofHex(arc.to())));
   }
 
@@ -95,7 +100,7 @@ public final class RingDiagram {
     return high / CIRCLE;
   }
 
-  private static String circle(List<RingJson.Node> nodes) {
+  private static String circle(List<NodeInfo> nodes) {
     char[][] canvas = new char[ROWS][COLUMNS];
     for (char[] row : canvas) {
       Arrays.fill(row, ' ');
@@ -115,7 +120,7 @@ public final class RingDiagram {
     return text.toString();
   }
 
-  private static char owner(List<RingJson.Node> nodes, Id id) {
+  private static char owner(List<NodeInfo> nodes, Id id) {
     for (int i = 0; i < nodes.size(); i++) {
       if (arc(nodes.get(i)).contains(id)) {
         return letter(i);

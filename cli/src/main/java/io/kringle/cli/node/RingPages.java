@@ -47,7 +47,7 @@ final class RingPages {
         pages.stream().anyMatch(Ring::partial),
         pages.stream()
             .map(Ring::health)
-            .filter(verdict -> !verdict.status().equals("ok"))
+            .filter(verdict -> !verdict.isOk())
             .findFirst()
             .orElse(pages.get(0).health()));
   }

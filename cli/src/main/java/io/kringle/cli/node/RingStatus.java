@@ -2,8 +2,12 @@ package io.kringle.cli.node;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kringle.Finding;
+import io.kringle.NodeInfo;
+import io.kringle.RingHealth;
+import io.kringle.RingMember;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.ClientJson;
+import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,29 +62,30 @@ record RingStatus(
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
       Optional<Instant> certificateExpiry) {
-    static Row of(RingJson.Node node) {
+    static Row of(NodeInfo node) {
+      RingMember member = node.member();
       return new Row(
-          node.name(),
-          node.id(),
-          node.endpoint(),
-          node.zone(),
-          node.version(),
-          node.state(),
+          member.name(),
+          member.id(),
+          member.endpoint(),
+          Optional.of(member.zone()),
+          member.version(),
+          HttpJson.name(member.state()),
           Optional.of(RingDiagram.share(node)).filter(share -> node.active()),
           Optional.of(node.arcs().stream().mapToDouble(RingDiagram::share).sum()),
-          node.storedBytes(),
-          node.freeDiskBytes(),
-          node.certificateExpiry());
+          node.vitals().storedBytes(),
+          node.vitals().freeDiskBytes(),
+          node.vitals().certificateExpiry());
     }
 
-    static Row of(RingJson.Absent node) {
+    static Row of(RingMember node) {
       return new Row(
           node.name(),
           node.id(),
           node.endpoint(),
-          node.zone(),
+          Optional.of(node.zone()),
           node.version(),
-          node.state(),
+          HttpJson.name(node.state()),
           Optional.empty(),
           Optional.empty(),
           OptionalLong.empty(),
@@ -94,9 +99,9 @@ record RingStatus(
         Stream.concat(ring.nodes().stream().map(Row::of), ring.absent().stream().map(Row::of))
             .sorted(Comparator.comparing(Row::name).thenComparing(Row::id))
             .toList();
-    RingJson.Verdict health = ring.health();
+    RingHealth health = ring.health();
     return new RingStatus(
-        health.status(),
+        HttpJson.name(health.state()),
         rows,
         health.problems(),
         health.risks(),

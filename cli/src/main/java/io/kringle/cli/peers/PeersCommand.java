@@ -1,9 +1,11 @@
 package io.kringle.cli.peers;
 
+import io.kringle.PeerInfo;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
-import io.kringle.peers.http.PeerJson;
+import io.kringle.http.model.HttpJson;
+import io.kringle.peers.http.PeerListing;
 import io.kringle.peers.http.PeerPaths;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,17 +39,18 @@ public final class PeersCommand implements Runnable {
   public void run() {
     forget.ifPresent(id -> node.singleClient().delete(PeerPaths.PEER, id).send());
     remember.ifPresent(id -> node.singleClient().put(PeerPaths.PEER, id).send());
-    node.print(
-        node.singleClient().get(PeerPaths.PEERS), PeerJson.Listing.class, PeersCommand::format);
+    node.print(node.singleClient().get(PeerPaths.PEERS), PeerListing.class, PeersCommand::format);
   }
 
-  private static String format(PeerJson.Listing listing) {
+  private static String format(PeerListing listing) {
     TextTable table = new TextTable("NODE", "PATH", "ROUND TRIP", "REMEMBERED", "ADDRESSES");
-    for (PeerJson peer : listing.peers()) {
+    for (PeerInfo peer : listing.peers()) {
       table.add(
           peer.id(),
-          peer.path(),
-          peer.roundTripMillis().map(ms -> String.format(Locale.ROOT, "%.1f ms", ms)).orElse("-"),
+          HttpJson.name(peer.path()),
+          peer.roundTrip()
+              .map(time -> String.format(Locale.ROOT, "%.1f ms", time.toNanos() / 1e6))
+              .orElse("-"),
           peer.remembered() ? "yes" : "no",
           TerminalEscapes.text(String.join(", ", peer.addresses())));
     }

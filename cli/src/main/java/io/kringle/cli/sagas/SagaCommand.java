@@ -3,6 +3,7 @@ package io.kringle.cli.sagas;
 import io.kringle.DurationText;
 import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
+import io.kringle.SagaStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -10,11 +11,12 @@ import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
 import io.kringle.sagas.http.SagaJson;
 import io.kringle.sagas.http.SagaPaths;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,13 +92,13 @@ public final class SagaCommand {
       new Pager<>(
               () -> client.get(SagaPaths.SAGAS, each).param("state", state),
               SagaJson.SagaList.class,
-              page -> Pager.afterLast(page.sagas(), KringleSaga.MAX_PAGE_SIZE, SagaJson.Saga::id))
+              page -> Pager.afterLast(page.sagas(), KringleSaga.MAX_PAGE_SIZE, SagaStatus::id))
           .limit(limit, KringleSaga.MAX_PAGE_SIZE, SagaJson.SagaList::sagas)
           .forEach(page -> page.sagas().forEach(saga -> node.print(saga, line(saga))));
     }
   }
 
-  private static String line(SagaJson.Saga saga) {
+  private static String line(SagaStatus saga) {
     String reason = saga.reason().isEmpty() ? saga.failure() : saga.reason();
     return summary(saga) + (reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason));
   }
@@ -117,7 +119,7 @@ public final class SagaCommand {
             .get(SagaPaths.SAGA, saga.name, saga.id)
             .param("wait", wait.map(DurationText::of));
     node.print(
-        wait.isPresent() ? request.noTimeout() : request, SagaJson.Saga.class, SagaCommand::format);
+        wait.isPresent() ? request.noTimeout() : request, SagaStatus.class, SagaCommand::format);
   }
 
   @Command(description = "Retry the failed compensation of a stuck saga; fail if it is not stuck.")
@@ -133,29 +135,29 @@ public final class SagaCommand {
     node.client().post(SagaPaths.SKIP, saga.name, saga.id).send();
   }
 
-  private static String summary(SagaJson.Saga saga) {
-    String state = lowerCase(saga.state());
+  private static String summary(SagaStatus saga) {
+    String state = HttpJson.name(saga.state());
     // The current step of an unfinished saga is the one that has the saga's state.
     String step =
         saga.steps().stream()
-            .filter(each -> !saga.state().isFinished() && lowerCase(each.state()).equals(state))
-            .map(each -> " at " + each.step())
+            .filter(each -> !saga.state().isFinished() && HttpJson.name(each.state()).equals(state))
+            .map(each -> " at " + each.name())
             .findFirst()
             .orElse("");
-    String age = DurationText.of(Duration.ofSeconds(saga.ageMillis() / 1_000));
-    String name = TerminalEscapes.text(saga.saga() + " " + saga.id());
+    String age = DurationText.of(Duration.ofSeconds(saga.age().toSeconds()));
+    String name = TerminalEscapes.text(saga.name() + " " + saga.id());
     return name + ": " + state + step + ", age " + age;
   }
 
-  private static String format(SagaJson.Saga saga) {
+  private static String format(SagaStatus saga) {
     StringBuilder text =
         new StringBuilder(summary(saga))
             .append(field("reason", saga.reason()))
             .append(field("failure", saga.failure()))
-            .append(field("input", saga.input().or(saga::base64).orElse("")));
-    for (SagaJson.Step step : saga.steps()) {
-      String result = step.result().or(step::base64).map(value -> ", result " + value).orElse("");
-      text.append(field("step " + step.step(), lowerCase(step.state()) + result));
+            .append(field("input", shown(saga.input()).orElse("")));
+    for (SagaStatus.Step step : saga.steps()) {
+      String result = shown(step.output()).map(value -> ", result " + value).orElse("");
+      text.append(field("step " + step.name(), HttpJson.name(step.state()) + result));
     }
     return text.toString();
   }
@@ -164,7 +166,8 @@ public final class SagaCommand {
     return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
   }
 
-  private static String lowerCase(Enum<?> state) {
-    return state.name().toLowerCase(Locale.ROOT);
+  private static Optional<String> shown(Optional<byte[]> bytes) {
+    JsonBytes json = JsonBytes.of(bytes);
+    return json.value().or(json::base64);
   }
 }

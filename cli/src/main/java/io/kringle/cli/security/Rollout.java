@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.NodeInfo;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
@@ -174,7 +175,7 @@ final class Rollout {
   }
 
   private static Optional<String> obstacle(NodeClient client, List<Admitted> issued) {
-    List<RingJson.Node> running = new ArrayList<>();
+    List<NodeInfo> running = new ArrayList<>();
     try {
       Optional<String> cursor = Optional.empty();
       do {
@@ -194,18 +195,19 @@ final class Rollout {
                     .map(Admitted::name),
                 running.stream()
                     .filter(node -> issued.stream().noneMatch(each -> isFor(node, each)))
-                    .map(node -> node.name() + " (not in 'ring-key list')"))
+                    .map(node -> node.member().name() + " (not in 'ring-key list')"))
             .toList();
     return Optional.of(late + " do not use a new certificate").filter(any -> !late.isEmpty());
   }
 
-  private static boolean isFor(RingJson.Node node, Admitted certificate) {
+  private static boolean isFor(NodeInfo node, Admitted certificate) {
     return EvenIds.haveSameKey(Id.ofHex(node.id()), certificate.id());
   }
 
-  private static boolean uses(RingJson.Node node, Admitted certificate) {
+  private static boolean uses(NodeInfo node, Admitted certificate) {
     return isFor(node, certificate)
-        && node.certificateExpiry()
+        && node.vitals()
+            .certificateExpiry()
             .equals(Optional.of(certificate.until().truncatedTo(ChronoUnit.SECONDS)));
   }
 }

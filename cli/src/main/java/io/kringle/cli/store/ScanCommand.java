@@ -1,5 +1,7 @@
 package io.kringle.cli.store;
 
+import io.kringle.IdRange;
+import io.kringle.KeyPage;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -9,7 +11,6 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.PartialReads;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.RingJson;
 import io.kringle.store.http.StoreJson;
 import io.kringle.store.http.StorePaths;
 import java.util.LinkedHashSet;
@@ -58,7 +59,7 @@ public final class ScanCommand implements Runnable {
       description = "Skip the key ranges that are unavailable, and name them on standard error.")
   private boolean partial;
 
-  private final Set<RingJson.Range> missing = new LinkedHashSet<>();
+  private final Set<IdRange> missing = new LinkedHashSet<>();
 
   @Override
   public void run() {
@@ -95,13 +96,13 @@ public final class ScanCommand implements Runnable {
   }
 
   private void printKeys(NodeClient client) {
-    new Pager<>(() -> request(client, StorePaths.KEYS), StoreJson.Keys.class, StoreJson.Keys::next)
-        .limit(limit, PAGE_SIZE, StoreJson.Keys::keys)
+    new Pager<>(() -> request(client, StorePaths.KEYS), KeyPage.class, KeyPage::next)
+        .limit(limit, PAGE_SIZE, KeyPage::keys)
         .noTimeout()
         .forEach(
             page -> {
               page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
-              page.missing().ifPresent(missing::addAll);
+              missing.addAll(page.missing());
             });
   }
 

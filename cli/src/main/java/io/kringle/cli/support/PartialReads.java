@@ -1,6 +1,6 @@
 package io.kringle.cli.support;
 
-import io.kringle.http.model.RingJson;
+import io.kringle.IdRange;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -9,10 +9,10 @@ public final class PartialReads {
   private PartialReads() {}
 
   /** Returns, for example, {@code it lacks the key range 5f3a09c1..8c21e7d0}. */
-  public static String describe(Collection<RingJson.Range> missing) {
+  public static String describe(Collection<IdRange> missing) {
     return "it lacks the key range"
         + (missing.size() == 1 ? " " : "s ")
-        + missing.stream().map(range -> range.toApi().brief()).collect(Collectors.joining(", "));
+        + missing.stream().map(IdRange::brief).collect(Collectors.joining(", "));
   }
 
   /** Names the option in a failure that a range without a leader has caused. */

@@ -2,7 +2,7 @@ package io.kringle.cli.tasks;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
-import io.kringle.TaskState;
+import io.kringle.TaskStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -65,31 +65,29 @@ public final class TaskCommand {
       @Option(names = "--body", description = "Print only the body, unchanged.") boolean bodyOnly) {
     NodeRequest request = node.client().get(TaskPaths.TASK, queue.name, id);
     if (bodyOnly) {
-      Terminal.printRaw(body(request.read(TaskJson.Task.class)));
+      Terminal.printRaw(body(request.read(TaskStatus.class)));
     } else {
-      node.print(request, TaskJson.Task.class, TaskCommand::format);
+      node.print(request, TaskStatus.class, TaskCommand::format);
     }
   }
 
-  private static String format(TaskJson.Task task) {
+  private static String format(TaskStatus task) {
+    JsonBytes body = JsonBytes.of(task.body());
+    JsonBytes result = JsonBytes.of(task.output());
     return Listing.summary(task)
         + field("reason", task.reason())
-        + field("body", task.body().orElse(""))
-        + field("result", task.result().orElse(""))
-        + field("base64", task.base64().orElse(""));
+        + field("body", body.value().orElse(""))
+        + field("result", result.value().orElse(""))
+        + field("base64", body.base64().or(result::base64).orElse(""));
   }
 
   private static String field(String name, String value) {
     return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
   }
 
-  private static byte[] body(TaskJson.Task task) {
-    // For a completed task, base64 holds the result.
-    Optional<String> base64 = task.state() == TaskState.DONE ? Optional.empty() : task.base64();
+  private static byte[] body(TaskStatus task) {
     String missing = "the task is " + Listing.state(task) + ", so its body is no longer stored";
-    return new JsonBytes(task.body(), base64)
-        .bytes()
-        .orElseThrow(() -> new CommandFailure(Exit.NOT_FOUND, missing));
+    return task.body().orElseThrow(() -> new CommandFailure(Exit.NOT_FOUND, missing));
   }
 
   @Command(description = "Cancel a waiting or running task; exit 3 if there is no such task.")
@@ -195,21 +193,21 @@ public final class TaskCommand {
       new Pager<>(
               () -> client.get(TaskPaths.TASKS, queue.name).param("kind", state),
               TaskJson.TaskList.class,
-              page -> Pager.afterLast(page.tasks(), PAGE_SIZE, TaskJson.Task::id))
+              page -> Pager.afterLast(page.tasks(), PAGE_SIZE, TaskStatus::id))
           .limit(limit, PAGE_SIZE, TaskJson.TaskList::tasks)
           .forEach(page -> page.tasks().forEach(this::print));
     }
 
-    private void print(TaskJson.Task task) {
+    private void print(TaskStatus task) {
       String reason = task.reason().isEmpty() ? "" : ": " + TerminalEscapes.text(task.reason());
       node.print(task, task.id() + " " + summary(task) + reason);
     }
 
-    static String summary(TaskJson.Task task) {
+    static String summary(TaskStatus task) {
       return state(task) + ", attempt " + task.attempt() + " of " + task.maxAttempts();
     }
 
-    static String state(TaskJson.Task task) {
+    static String state(TaskStatus task) {
       return task.state().name().toLowerCase(Locale.ROOT);
     }
   }

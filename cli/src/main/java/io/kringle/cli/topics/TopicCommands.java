@@ -1,6 +1,7 @@
 package io.kringle.cli.topics;
 
 import io.kringle.BroadcastReach;
+import io.kringle.ManycastReplies;
 import io.kringle.PublishResult;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
@@ -9,6 +10,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
 import io.kringle.grpc.http.FloodPaths;
+import io.kringle.http.model.JsonBytes;
 import io.kringle.pubsub.http.TopicJson;
 import io.kringle.pubsub.http.TopicPaths;
 import java.time.Duration;
@@ -94,12 +96,12 @@ public final class TopicCommands {
       node.printValue(response.body(), json -> json.put("topic", topic));
       return Exit.DONE;
     }
-    TopicJson.Manycast result = response.as(TopicJson.Manycast.class);
+    ManycastReplies result = response.as(ManycastReplies.class);
     if (node.json()) {
       System.out.println(response.text().strip());
     } else {
-      result
-          .replies()
+      result.replies().stream()
+          .map(JsonBytes::of)
           .forEach(reply -> System.out.println(reply.value().or(reply::base64).orElse("")));
       System.err.printf(
           "%d of %d accepted, %d refused, %d unknown%n",

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.ArcRecovery;
+import io.kringle.KeyLocation;
 import io.kringle.cli.Golden;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.HttpJson;
@@ -37,13 +39,13 @@ class RingDiagramTest {
                 """
                 {"nodes": [
                   {"id": "4000000000000000000000000000000000000000", "endpoint": "a:1",
-                   "name": "shop", "state": "up", "version": "1.0",
-                   "arc": {"from": "2000000000000000000000000000000000000000",
-                           "to": "8000000000000000000000000000000000000000"}},
+                   "name": "shop", "state": "up", "version": "1.0", "zone": "a",
+                   "from": "2000000000000000000000000000000000000000",
+                    "to": "8000000000000000000000000000000000000000"},
                   {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2",
-                   "name": "shop", "state": "up", "version": "1.0",
-                   "arc": {"from": "8000000000000000000000000000000000000000",
-                           "to": "2000000000000000000000000000000000000000"}}
+                   "name": "shop", "state": "up", "version": "1.0", "zone": "a",
+                   "from": "8000000000000000000000000000000000000000",
+                    "to": "2000000000000000000000000000000000000000"}
                 ], "partial": false}
                 """));
     String[] lines = picture.lines().toArray(String[]::new);
@@ -68,8 +70,8 @@ class RingDiagramTest {
                    "to": "8000000000000000000000000000000000000000",
                    "term": 7, "leader": "4000000000000000000000000000000000000000",
                    "members": [{"id": "4000000000000000000000000000000000000000", "endpoint": "a:1"},
-                     {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2",
-                      "lag": 12}],
+                     {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2"}],
+                   "lags": [{"member": "c000000000000000000000000000000000000000", "entries": 12}],
                    "learners": [{"id": "d000000000000000000000000000000000000000",
                      "endpoint": "c:3"}],
                    "health": "degraded", "problems": ["d0000000 is being filled", "and more"]}
@@ -94,30 +96,33 @@ class RingDiagramTest {
             {"nodes": [
               {"id": "4000000000000000000000000000000000000000", "endpoint": "10.0.0.1:7400",
                "tags": ["gpu", "zone=eu-central-1a", "rack=17", "disk=nvme", "team=checkout"],
-               "name": "shop", "state": "up", "version": "1.0",
-               "arc": {"from": "2000000000000000000000000000000000000000",
-                       "to": "8000000000000000000000000000000000000000"}},
+               "name": "shop", "state": "up", "version": "1.0", "zone": "a",
+               "from": "2000000000000000000000000000000000000000",
+                "to": "8000000000000000000000000000000000000000"},
               {"id": "8000000000000000000000000000000000000000",
                "endpoint": "[2001:0db8:85a3:0000:0000:8a2e:0370:7334]:65535",
-               "name": "shop", "state": "up", "version": "1.0",
-               "arc": {"from": "8000000000000000000000000000000000000000",
-                       "to": "a000000000000000000000000000000000000000"}},
+               "name": "shop", "state": "up", "version": "1.0", "zone": "a",
+               "from": "8000000000000000000000000000000000000000",
+                "to": "a000000000000000000000000000000000000000"},
               {"id": "c000000000000000000000000000000000000000",
                "endpoint": "kringle-0.kringle-headless.a-namespace-with-a-name.svc.cluster.local:7400",
-               "name": "shop", "state": "up", "version": "1.0",
-               "arc": {"from": "a000000000000000000000000000000000000000",
-                       "to": "2000000000000000000000000000000000000000"}}
+               "name": "shop", "state": "up", "version": "1.0", "zone": "a",
+               "from": "a000000000000000000000000000000000000000",
+                "to": "2000000000000000000000000000000000000000"}
             ], "absent": [
               {"id": "e000000000000000000000000000000000000000", "endpoint": "10.0.0.4:7400",
-               "name": "shop-4", "state": "stopped", "version": "0.9", "tags": ["gpu"]}
+               "name": "shop-4", "state": "stopped", "version": "0.9", "zone": "a", "tags": ["gpu"]}
             ], "partial": false}
             """);
     ObjectNode arc = ((ObjectNode) ring).putArray("arcs").addObject();
     arc.put("number", "fffffffffffffffe").put("from", "8".repeat(40)).put("to", "a".repeat(40));
     arc.put("term", Long.MAX_VALUE).put("leader", "c".repeat(40)).put("health", "degraded");
     ArrayNode members = arc.putArray("members");
+    ArrayNode lags = arc.putArray("lags");
     for (int i = 0; i < 9; i++) {
-      members.addObject().put("id", String.valueOf(i).repeat(40)).put("lag", 1_000_000L * i);
+      String id = String.valueOf(i).repeat(40);
+      members.addObject().put("id", id);
+      lags.addObject().put("member", id).put("entries", 1_000_000L * i);
     }
     arc.putArray("problems").add("a member is " + "quite ".repeat(20) + "slow").add("and more");
 
@@ -131,32 +136,37 @@ class RingDiagramTest {
         """
         "members": [
           {"id": "4000000000000000000000000000000000000000", "endpoint": "10.0.0.1:7400",
-           "lag": 1234567, "state": "dead"},
+           "state": "dead"},
           {"id": "8000000000000000000000000000000000000000", "state": "does not answer",
            "endpoint": "[2001:0db8:85a3:0000:0000:8a2e:0370:7334]:65535"}]
         """;
     String bounds =
         """
         "number": "00000000000000ff", "from": "2000000000000000000000000000000000000000",
-        "to": "8000000000000000000000000000000000000000"
+        "to": "8000000000000000000000000000000000000000",
+        "lags": [{"member": "4000000000000000000000000000000000000000", "entries": 1234567}]
         """;
     JsonNode place =
         MAPPER.readTree(
-            "{\"key\": \"a\\nkey\", \"id\": \"ff\", \"arc\": {"
+            "{\"key\": \"a\\nkey\", \"id\": \"ff\","
                 + bounds
-                + "}, \"term\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
+                + ", \"term\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
                 + " most of its members have not been heard of for longer than an election"
                 + " takes\"],"
                 + members
                 + ", \"learners\": [{\"id\": \"ee\", \"endpoint\": \"b:2\"}]}");
     JsonNode found =
         MAPPER.readTree(
-            "{" + bounds + ", \"records\": 10, \"lastIndex\": 5, \"lastTerm\": 3," + members + "}");
+            "{\"arc\": {"
+                + bounds
+                + ", \"records\": 10},  \"lastIndex\": 5, \"lastTerm\": 3,"
+                + members
+                + "}");
 
     String text =
-        NodeCommands.format(MAPPER.convertValue(place, RingJson.Location.class))
+        NodeCommands.format(MAPPER.convertValue(place, KeyLocation.class))
             + "\n\n"
-            + ArcRecoverCommand.format(MAPPER.convertValue(found, RingJson.Recovery.class))
+            + ArcRecoverCommand.format(MAPPER.convertValue(found, ArcRecovery.class))
             + "\n";
 
     Golden.check("arc.txt", text);

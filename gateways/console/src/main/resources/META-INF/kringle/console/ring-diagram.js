@@ -63,7 +63,7 @@ export function RingDiagram({ ring, located }) {
       <circle class="orbit" r=${NODE_RADIUS} />
       <circle class="track" r=${ARC_RADIUS} />
       ${arcs.map((arc) => html`
-        <g key=${arc.number} class="arc ${arc.health} ${nodeOf(arc.leader).hue} ${faded(arc.number === located?.arc.number)}">
+        <g key=${arc.number} class="arc ${arc.health} ${nodeOf(arc.leader).hue} ${faded(arc.number === located?.number)}">
           <title>
             Arc ${format.shortId(arc.from)} to ${format.shortId(arc.to)}: ${arc.health}, led by ${nodeOf(arc.leader).name},
             ${' '}about ${format.plural(arc.records, 'record')}, including deleted and internal ones

@@ -69,7 +69,7 @@ final class NodeRoutesTest {
     assertThat(get("/v1/ring").path("id").asText()).isEqualTo(node.id());
     assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asText()).isEqualTo("up");
     assertThat(get("/v1/locate/a%2Fb").path("key").asText()).isEqualTo("a/b");
-    assertThat(get("/v1/locate/a").at("/leader/id").asText()).isEqualTo(node.id());
+    assertThat(get("/v1/locate/a").path("leader").asText()).isEqualTo(node.id());
   }
 
   @Test

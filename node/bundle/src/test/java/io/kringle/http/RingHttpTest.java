@@ -138,8 +138,8 @@ final class RingHttpTest extends GatewayFixture {
     JsonNode place = json(get("/v1/locate/some%2Fkey"));
 
     assertThat(place.path("key").asText()).isEqualTo("some/key");
-    assertThat(place.path("leader").path("id").asText()).isEqualTo(node.id());
-    assertThat(place.path("leader").path("endpoint").asText()).isEqualTo(node.endpoint());
+    assertThat(place.path("leader").asText()).isEqualTo(node.id());
+    assertThat(place.at("/members/0/endpoint").asText()).isEqualTo(node.endpoint());
     assertThat(place.path("members").size()).isEqualTo(1);
     assertThat(place.path("health").asText()).isEqualTo("ok");
     assertThat(place.path("hops").asInt(-1)).isZero();

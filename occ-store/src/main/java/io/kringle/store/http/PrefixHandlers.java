@@ -8,7 +8,6 @@ import io.kringle.KringleStore;
 import io.kringle.ScanOptions;
 import io.kringle.StoreEntry;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.RingJson;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
@@ -37,11 +36,7 @@ final class PrefixHandlers {
   }
 
   static CompletionStage<Response> scanKeys(Request request) {
-    return ok(
-        request
-            .after(request.node().store().scanKeys(options(request.query())))
-            .thenApply(
-                page -> new StoreJson.Keys(page.keys(), page.next(), ifAny(page.missing()))));
+    return ok(request.after(request.node().store().scanKeys(options(request.query()))));
   }
 
   static CompletionStage<Response> count(Request request) {
@@ -70,8 +65,8 @@ final class PrefixHandlers {
     return query.flag("partial") ? limited.allowingPartial() : limited;
   }
 
-  private static Optional<List<RingJson.Range>> ifAny(List<IdRange> missing) {
-    return missing.isEmpty() ? Optional.empty() : Optional.of(RingJson.Range.of(missing));
+  private static Optional<List<IdRange>> ifAny(List<IdRange> missing) {
+    return missing.isEmpty() ? Optional.empty() : Optional.of(missing);
   }
 
   private static StoreJson.Entry entry(StoreEntry entry) {

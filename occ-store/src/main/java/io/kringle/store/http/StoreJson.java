@@ -3,9 +3,9 @@ package io.kringle.store.http;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kringle.IdRange;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
-import io.kringle.http.model.RingJson;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,12 +29,7 @@ public final class StoreJson {
       Optional<Long> ttlMillis) {}
 
   /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
-  public record Page(
-      List<Entry> records, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
-
-  /** The response of {@code GET /v1/kv:keys}; {@code next} is the cursor of the next page. */
-  public record Keys(
-      List<String> keys, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
+  public record Page(List<Entry> records, Optional<String> next, Optional<List<IdRange>> missing) {}
 
   /** The response of {@code GET /v1/kv:count}. */
   public record Count(long count) {}

@@ -12,6 +12,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.DeletedPage;
+import io.kringle.KeyPage;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
@@ -62,7 +63,7 @@ public final class StoreRoutes implements RouteProvider {
         get("listKeys", StorePaths.KEYS, READ, "lists keys without their values")
             .scope(Scope.QUERY)
             .parameters(page)
-            .returns(StoreJson.Keys.class)
+            .returns(KeyPage.class)
             .to(PrefixHandlers::scanKeys),
         get("countKeys", StorePaths.COUNT, READ, "counts the keys with a prefix")
             .scope(Scope.QUERY)

@@ -29,10 +29,6 @@ public final class TopicJson {
   /** The reply of an event stream that accepts an anycast. */
   public record Accepted(String acceptedBy, long subscriber) {}
 
-  /** The response to an anycast with several acceptors. */
-  public record Manycast(
-      int requested, List<JsonBytes> replies, int refused, int unknown, boolean exhausted) {}
-
   /** A page of dead letters, with the name of the topic that stores them. */
   public record DeadLetterPage(String topic, List<DeadLetter> messages) {}
 

@@ -151,7 +151,7 @@ public final class TopicRoutes implements RouteProvider {
             .statuses(200, 404, 413, 415)
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
-            .returns(TopicJson.Manycast.class)
+            .returns(ManycastReplies.class)
             .to(TopicRoutes::anycast),
         put(
                 "setRetention",
@@ -243,17 +243,8 @@ public final class TopicRoutes implements RouteProvider {
     return request.read(
         payload ->
             acceptors.isPresent()
-                ? ok(
-                    topics
-                        .manycast(topic, payload, acceptors.get(), options)
-                        .thenApply(TopicRoutes::replies))
+                ? ok(topics.manycast(topic, payload, acceptors.get(), options))
                 : topics.anycast(topic, payload, options).thenApply(Responses::bytes));
-  }
-
-  private static TopicJson.Manycast replies(ManycastReplies result) {
-    List<JsonBytes> replies = result.replies().stream().map(JsonBytes::of).toList();
-    return new TopicJson.Manycast(
-        result.requested(), replies, result.refused(), result.unknown(), result.exhausted());
   }
 
   private static CompletionStage<Response> setRetention(Request request, String topic) {

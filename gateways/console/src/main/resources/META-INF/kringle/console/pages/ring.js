@@ -121,7 +121,7 @@ function Nodes({ ring }) {
       <code class="address" title="Version ${node.version}">${node.endpoint}</code>
       ${hasZones && node.zone && html`<span class="address">Zone ${node.zone}</span>`}` },
     { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
-    { title: 'Leads', kind: 'number', cell: percent((node) => [node.arc]) },
+    { title: 'Leads', kind: 'number', cell: percent((node) => [node]) },
     { title: 'Stores', kind: 'number optional', cell: percent((node) => node.arcs) },
     size('Data', 'storedBytes'),
     size('Free disk', 'freeDiskBytes'),
@@ -145,12 +145,13 @@ function Transfers({ transfers }) {
 }
 
 function Place({ ring, located }) {
-  const replica = ({ id, lag }) => html`
+  const lag = (id) => located.lags.find(({ member }) => member === id)?.entries;
+  const replica = ({ id }) => html`
     <span><${NodeName} node=${ring.node(id)} />
-      <small class="muted">${id === located.leader?.id ? ' leader' : lag > 0 && ` ${format.count(lag)} behind`}</small></span>`;
+      <small class="muted">${id === located.leader ? ' leader' : lag(id) > 0 && ` ${format.count(lag(id))} behind`}</small></span>`;
   return html`
     <${Facts} items=${[
-      ['Position', html`<code>${format.shortId(located.id)}</code>, in the arc from <code>${format.shortId(located.arc.from)}</code>`],
+      ['Position', html`<code>${format.shortId(located.id)}</code>, in the arc from <code>${format.shortId(located.from)}</code>`],
       ['Replicas', html`<span class="replicas">${located.members.map(replica)}</span>`],
       ['Problems', located.problems.join('; ')],
       ['Record', html`<a href=${link('keys', { key: located.key })}>Open in Keys</a>`],

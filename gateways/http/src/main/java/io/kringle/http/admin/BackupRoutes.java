@@ -57,7 +57,7 @@ public final class BackupRoutes implements RouteProvider {
             .longRunning()
             .statuses(200, 413, 415)
             .accepts(Body.TEXT)
-            .returns(BackupJson.Page.class)
+            .returns(BackupService.Page.class)
             .to(BackupRoutes::read),
         delete(
                 "discardSetAside",
@@ -110,7 +110,7 @@ public final class BackupRoutes implements RouteProvider {
         body -> {
           Optional<String> cursor =
               Optional.of(new String(body, StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
-          return ok(request.after(page(request, cursor)).thenApply(BackupJson.Page::of));
+          return ok(request.after(page(request, cursor)));
         });
   }
 

@@ -17,10 +17,13 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.ArcRecovery;
 import io.kringle.ClientList;
 import io.kringle.DurationText;
+import io.kringle.GapRecovery;
 import io.kringle.Health;
 import io.kringle.IdRange;
+import io.kringle.KeyLocation;
 import io.kringle.LeaveProgress;
 import io.kringle.MemberPage;
+import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.RingClient;
 import io.kringle.http.model.AdminPaths;
@@ -57,11 +60,11 @@ public final class NodeRoutes implements RouteProvider {
   public List<Route> routes() {
     return List.of(
         get("locateKey", AdminPaths.LOCATE, READ, "returns the nodes that store a key")
-            .returns(RingJson.Location.class)
-            .to((request, key) -> ok(request.node().locate(key).thenApply(RingJson.Location::of))),
+            .returns(KeyLocation.class)
+            .to(NodeRoutes::locate),
         get("getNode", AdminPaths.NODE, MONITOR, "describes this node")
-            .returns(RingJson.Node.class)
-            .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),
+            .returns(NodeInfo.class)
+            .to(request -> ok(request.node().describe())),
         get("listNodes", AdminPaths.NODES, MONITOR, "lists [all nodes and arcs](#the-ring)")
             .parameters(Parameter.text("after"), Parameter.integer("limit"))
             .returns(RingJson.Ring.class)
@@ -93,7 +96,7 @@ public final class NodeRoutes implements RouteProvider {
                 "[recovers](#recovery) an arc that lost its majority")
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.RecoveryRequest.class)
-            .returns(RingJson.Recovery.class)
+            .returns(ArcRecovery.class)
             .to(NodeRoutes::recover),
         post(
                 "recoverGap",
@@ -103,7 +106,7 @@ public final class NodeRoutes implements RouteProvider {
             .longRunning()
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.GapRequest.class)
-            .returns(RingJson.RecoveredGap.class)
+            .returns(GapRecovery.class)
             .to(NodeRoutes::recoverGap),
         delete(
                 "deleteCollection",
@@ -135,6 +138,32 @@ public final class NodeRoutes implements RouteProvider {
                 "lists the problems of the node, and what needs action")
             .returns(Body.json(RingJson.Probe.class), 200, 503)
             .to(request -> probe(request, NodeRoutes::verdict)));
+  }
+
+  private static CompletionStage<Response> locate(Request request, String key) {
+    boolean isMonitor = request.caller().ringDenial(MONITOR).isEmpty();
+    return ok(request.node().locate(key).thenApply(found -> isMonitor ? found : uncounted(found)));
+  }
+
+  /** The number of an arc's records reveals data outside the caller's prefixes. */
+  private static KeyLocation uncounted(KeyLocation location) {
+    NodeInfo.Replica arc = location.replica();
+    NodeInfo.Replica shown =
+        new NodeInfo.Replica(
+            arc.number(),
+            arc.from(),
+            arc.to(),
+            arc.generation(),
+            arc.term(),
+            arc.leader(),
+            arc.members(),
+            arc.learners(),
+            0,
+            arc.applied(),
+            arc.lags(),
+            arc.health(),
+            arc.problems());
+    return new KeyLocation(location.key(), location.id(), shown, location.hops());
   }
 
   private static CompletionStage<Response> nodes(Request request) {
@@ -213,7 +242,7 @@ public final class NodeRoutes implements RouteProvider {
               .thenApply(
                   result ->
                       result.recovered() || !gap.acceptDataLoss()
-                          ? json(200, RingJson.RecoveredGap.of(result))
+                          ? json(200, result)
                           : problem(409, String.join("; ", result.obstacles())));
         });
   }
@@ -227,7 +256,7 @@ public final class NodeRoutes implements RouteProvider {
 
   private static Response recovered(ArcRecovery result, RecoveryConsent consent) {
     if (result.recovered() || consent == RecoveryConsent.DRY_RUN) {
-      return json(200, RingJson.Recovery.of(result));
+      return json(200, result);
     }
     return problem(
         409,

@@ -2,15 +2,20 @@ package io.kringle.http.openapi;
 
 import static io.kringle.http.model.HttpJson.MAPPER;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.QueueLimits;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Parameter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +75,8 @@ final class JsonSchemas {
       return type("array").set("items", of(type.getContentType(), use));
     } else if (type.isMapLikeType()) {
       return type("object").set("additionalProperties", of(type.getContentType(), use));
+    } else if (raw == byte[].class) {
+      return of(JsonBytes.class, use);
     } else if (raw.isEnum()) {
       return type("string").set("enum", MAPPER.valueToTree(raw.getEnumConstants()));
     } else if (raw.isRecord()) {
@@ -91,6 +98,8 @@ final class JsonSchemas {
       return Optional.of(type("number"));
     } else if (raw == Duration.class) {
       return Optional.of(type("integer").put("format", "int64").put("description", "Milliseconds"));
+    } else if (raw == BitSet.class) {
+      return Optional.of(base64());
     } else if (raw == Instant.class) {
       return Optional.of(type("string").put("format", "date-time"));
     }
@@ -123,16 +132,15 @@ final class JsonSchemas {
   private void addFields(ObjectNode schema, JavaType type, Use use) {
     for (BeanPropertyDefinition field :
         MAPPER.getSerializationConfig().introspect(type).findProperties()) {
+      if (!field.couldSerialize()) {
+        continue;
+      }
       JavaType value = field.getPrimaryType();
       if (field.getAccessor().hasAnnotation(JsonUnwrapped.class)) {
         addFields(schema, value, use);
         continue;
       }
-      ObjectNode property = of(value, use);
-      if (field.getName().equals("base64")) {
-        property.put("contentEncoding", "base64");
-      }
-      schema.withObjectProperty("properties").set(field.getName(), property);
+      schema.withObjectProperty("properties").set(field.getName(), of(field, use));
       boolean isAlwaysWritten =
           !value.isReferenceType()
               && field.findInclusion().getValueInclusion() == JsonInclude.Include.USE_DEFAULTS;
@@ -140,6 +148,24 @@ final class JsonSchemas {
         schema.withArrayProperty("required").add(field.getName());
       }
     }
+  }
+
+  /** A few fields have another form than their type has elsewhere. */
+  private ObjectNode of(BeanPropertyDefinition field, Use use) {
+    JsonFormat format = field.getAccessor().getAnnotation(JsonFormat.class);
+    JsonSerialize writer = field.getAccessor().getAnnotation(JsonSerialize.class);
+    if (field.getName().equals("base64")) {
+      return base64();
+    } else if (format != null && format.shape() == JsonFormat.Shape.STRING) {
+      return type("string");
+    } else if (writer != null && writer.contentUsing() == HttpJson.FractionalMillis.class) {
+      return type("number");
+    }
+    return of(field.getPrimaryType(), use);
+  }
+
+  private static ObjectNode base64() {
+    return type("string").put("contentEncoding", "base64");
   }
 
   static ObjectNode type(String name) {

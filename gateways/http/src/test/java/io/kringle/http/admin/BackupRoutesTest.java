@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleException;
 import io.kringle.http.FakeGateway;
 import io.kringle.http.Stub;
-import io.kringle.http.model.BackupJson;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.server.Reply;
 import io.kringle.spi.BackupService;
@@ -49,7 +48,8 @@ final class BackupRoutesTest {
     Reply reply = gateway.send("POST /v1/backup" + query, cursor);
 
     assertThat(service.calls()).containsExactly(method + arguments);
-    assertThat(HttpJson.read(reply.text().getBytes(UTF_8), BackupJson.Page.class).toApi())
+    assertThat(reply.json().path("base64").asText()).isEqualTo("/wA=");
+    assertThat(HttpJson.read(reply.text().getBytes(UTF_8), BackupService.Page.class))
         .usingRecursiveComparison()
         .isEqualTo(page);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.BroadcastReach;
 import io.kringle.EnqueuedTask;
 import io.kringle.LeaveProgress;
+import io.kringle.PoolStatus;
 import io.kringle.PublishResult;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
@@ -46,6 +47,6 @@ final class HttpJsonTest {
 
   @Test
   void absentFieldsAreOmitted() throws IOException {
-    assertRoundTrip("{'id':'a','endpoint':'b'}", RingJson.Member.class);
+    assertRoundTrip("{'resource':'a','removed':false}", PoolStatus.Member.class);
   }
 }

@@ -8,6 +8,7 @@ import static io.kringle.http.route.Responses.okOr404;
 import static io.kringle.http.route.Responses.problem;
 
 import io.kringle.BlobPage;
+import io.kringle.BlobStatus;
 import io.kringle.KringleBlobs;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -41,11 +42,7 @@ final class BlobHandlers {
     return ok(
         request
             .after(access.find(blob).thenCompose(info -> request.node().blobs().stat(info.id())))
-            .thenApply(
-                status ->
-                    new BlobJson.Status(
-                        access.describe(status.info()),
-                        status.nodes().stream().map(BlobJson.Copy::of).toList())));
+            .thenApply(status -> new BlobStatus(access.describe(status.info()), status.nodes())));
   }
 
   static CompletionStage<Response> resolve(Request request, String name) {

@@ -1,11 +1,7 @@
 package io.kringle.blobs.http;
 
 import io.kringle.BlobDelivery;
-import io.kringle.BlobInfo;
-import io.kringle.BlobStatus;
 import io.kringle.http.model.ProblemJson;
-import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 
 /** The JSON documents of blobs. */
@@ -21,30 +17,11 @@ public final class BlobJson {
 
   private BlobJson() {}
 
-  /** The response of {@code GET /v1/blobs/{blob}/status}. */
-  public record Status(BlobInfo blob, List<Copy> nodes) {}
-
   /**
-   * One node's complete or partial copy of a blob.
-   *
-   * @param pieces the number of verified pieces
-   * @param bitmap in Base64; piece n is bit n % 8 of byte n / 8, counted from the least significant
-   *     bit. Trailing zero bytes are omitted
+   * One node's result of a push; {@code failure} is absent if the node has the blob. Unlike a
+   * {@link BlobDelivery}, it omits the node's address and tags, which need the role {@code
+   * monitor}.
    */
-  public record Copy(
-      String node, String name, boolean durable, boolean pinned, int pieces, String bitmap) {
-    public static Copy of(BlobStatus.Copy copy) {
-      return new Copy(
-          copy.node(),
-          copy.name(),
-          copy.durable(),
-          copy.pinned(),
-          copy.pieces().cardinality(),
-          Base64.getEncoder().encodeToString(copy.pieces().toByteArray()));
-    }
-  }
-
-  /** One node's result of a push; {@code failure} is absent if the node has the blob. */
   public record Delivery(String node, String name, long elapsedMillis, Optional<String> failure) {
     public static Delivery of(BlobDelivery delivery) {
       return new Delivery(

@@ -14,6 +14,7 @@ import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
+import io.kringle.BlobStatus;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
@@ -79,7 +80,7 @@ public final class BlobRoutes implements RouteProvider {
         get("getBlobStatus", BlobPaths.STATUS, READ, "describes a blob and each node's pieces")
             .scope(Scope.HANDLER)
             .statuses(200, 404)
-            .returns(BlobJson.Status.class)
+            .returns(BlobStatus.class)
             .to(BlobHandlers::status),
         delete("deleteBlob", BlobPaths.BLOB, WRITE, "deletes a blob and all its names")
             .statuses(204, 404)

@@ -84,10 +84,7 @@ public final class CacheRoutes implements RouteProvider {
       throw new ProblemException(403, denial.get() + "; list a permitted prefix");
     }
     return ok(
-        request
-            .after(request.node().caches().list(prefix))
-            .thenApply(
-                all -> new CacheJson.Listing(all.stream().map(CacheJson.Summary::of).toList())));
+        request.after(request.node().caches().list(prefix)).thenApply(CacheJson.Listing::new));
   }
 
   /** Needs a flag, because clients and proxies may drop an empty key together with its slash. */

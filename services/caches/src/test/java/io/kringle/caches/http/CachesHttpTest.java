@@ -75,7 +75,7 @@ final class CachesHttpTest extends GatewayFixture {
     assertThat(caches.at("/0/entries").asLong()).isEqualTo(1);
     assertThat(caches.at("/0/bytes").asLong()).isBetween(1_000L, 2_000L);
     assertThat(caches.findValuesAsText("maxBytes")).containsExactly("1000000");
-    assertThat(caches.findValuesAsText("hitRate")).containsExactly("0.75");
+    assertThat(caches.findValuesAsText("hitRate")).containsExactly("0.75", "0.0");
     assertProblem(get("/v1/caches?prefix=" + "x".repeat(KringleCaches.MAX_NAME_BYTES + 1)), 400);
   }
 

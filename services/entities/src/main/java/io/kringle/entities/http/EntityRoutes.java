@@ -15,6 +15,7 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.CallOptions;
+import io.kringle.EntityBacklog;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.entities.EntityListing;
@@ -60,7 +61,7 @@ public final class EntityRoutes implements RouteProvider {
                 EntityPaths.ENTITY,
                 READ,
                 "lists an [entity's](#entities) timers and undelivered messages")
-            .returns(EntityJson.Backlog.class)
+            .returns(EntityBacklog.class)
             .to(EntityRoutes::backlog),
         delete(
                 "purgeEntity",
@@ -90,10 +91,7 @@ public final class EntityRoutes implements RouteProvider {
   private static CompletionStage<Response> list(Request request) {
     EntityListing listing = request.node().feature(EntityListing.class);
     return Responses.ok(
-        request
-            .after(listing.list(request.caller().topics()))
-            .thenApply(
-                all -> new EntityJson.Listing(all.stream().map(EntityJson.Summary::of).toList())));
+        request.after(listing.list(request.caller().topics())).thenApply(EntityJson.Listing::new));
   }
 
   private static CompletionStage<Response> call(Request request, String name, String key) {
@@ -118,10 +116,7 @@ public final class EntityRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> backlog(Request request, String type, String key) {
-    return Responses.ok(
-        request
-            .after(request.node().entities().backlog(type, key))
-            .thenApply(EntityJson.Backlog::of));
+    return Responses.ok(request.after(request.node().entities().backlog(type, key)));
   }
 
   private static CompletionStage<Response> purge(Request request, String type, String key) {

@@ -73,7 +73,7 @@ final class Acquisition {
   }
 
   private static Response created(DetachedLease lease) {
-    return Responses.json(201, LeaseJson.Granted.of(lease))
+    return Responses.json(201, lease)
         .header(
             "Location",
             LeasePaths.LEASES + "/" + PercentEncoding.encode(lease.name()) + "/" + lease.token());

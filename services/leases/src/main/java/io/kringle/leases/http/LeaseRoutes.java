@@ -12,6 +12,7 @@ import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
+import io.kringle.DetachedLease;
 import io.kringle.KringleLeases;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
@@ -48,20 +49,20 @@ public final class LeaseRoutes implements RouteProvider {
             .to(LeaseRoutes::list),
         get("getLease", LeasePaths.LEASE, MONITOR, "returns the holder of a lease")
             .statuses(200, 404)
-            .returns(LeaseJson.Held.class)
+            .returns(LeaseStatus.class)
             .to(LeaseRoutes::show),
         post("acquireLease", LeasePaths.LEASE, WORK, "acquires a lease")
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
-            .returns(Body.json(LeaseJson.Granted.class), 201)
+            .returns(Body.json(DetachedLease.class), 201)
             .responseHeaders("Location")
             .to(LeaseRoutes::acquire),
         post("renewLease", LeasePaths.RENEW, WORK, "renews a lease")
             .parameters(text("ring"))
             .statuses(200, 409)
             .variables(integer("fence"))
-            .returns(LeaseJson.Granted.class)
+            .returns(DetachedLease.class)
             .to(LeaseRoutes::renew),
         delete("releaseLease", LeasePaths.LEASE_BY_TOKEN, WORK, "releases a lease")
             .parameters(text("ring"))
@@ -87,16 +88,12 @@ public final class LeaseRoutes implements RouteProvider {
             .after(
                 request.node().leases().list(PageQuery.prefix(request), page.after(), page.limit()))
             .thenApply(
-                leases ->
-                    new LeaseJson.LeasePage(
-                        leases.stream().map(LeaseJson.Held::of).toList(),
-                        page.next(leases, LeaseStatus::name))));
+                leases -> new LeaseJson.LeasePage(leases, page.next(leases, LeaseStatus::name))));
   }
 
   private static CompletionStage<Response> show(Request request, String name) {
     return okOr404(
-        request.node().leases().status(name).thenApply(held -> held.map(LeaseJson.Held::of)),
-        "the lease " + Names.abbreviate(name) + " is free");
+        request.node().leases().status(name), "the lease " + Names.abbreviate(name) + " is free");
   }
 
   private static CompletionStage<Response> acquire(Request request, String name) {
@@ -112,8 +109,7 @@ public final class LeaseRoutes implements RouteProvider {
             .query()
             .text("ring")
             .map(ring -> leases.renew(name, token(fence), ring))
-            .orElseGet(() -> leases.renew(name, token(fence)))
-            .thenApply(LeaseJson.Granted::of));
+            .orElseGet(() -> leases.renew(name, token(fence))));
   }
 
   private static CompletionStage<Response> release(Request request, String name, String fence) {

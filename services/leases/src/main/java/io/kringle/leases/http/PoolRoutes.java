@@ -13,6 +13,7 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
+import io.kringle.DetachedLease;
 import io.kringle.KringlePool;
 import io.kringle.PoolStatus;
 import io.kringle.http.route.Body;
@@ -54,7 +55,7 @@ public final class PoolRoutes implements RouteProvider {
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
-            .returns(Body.json(LeaseJson.Granted.class), 201)
+            .returns(Body.json(DetachedLease.class), 201)
             .responseHeaders("Location")
             .to(
                 (request, name) ->
@@ -92,13 +93,6 @@ public final class PoolRoutes implements RouteProvider {
             .thenApply(
                 pool ->
                     new LeaseJson.ResourcePage(
-                        name,
-                        pool.size(),
-                        pool.free(),
-                        pool.waiters(),
-                        pool.resources().stream()
-                            .map(member -> LeaseJson.Pooled.of(name, member))
-                            .toList(),
-                        page.next(pool.resources(), PoolStatus.Member::resource))));
+                        pool, page.next(pool.resources(), PoolStatus.Member::resource))));
   }
 }

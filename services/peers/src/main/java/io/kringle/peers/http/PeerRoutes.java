@@ -39,7 +39,7 @@ public final class PeerRoutes implements RouteProvider {
                 PeerPaths.PEERS,
                 MONITOR,
                 "lists this node's connected and remembered peers")
-            .returns(PeerJson.Listing.class)
+            .returns(PeerListing.class)
             .to(PeerRoutes::list),
         put("rememberPeer", PeerPaths.PEER, ADMIN, "makes this node remember a peer")
             .statuses(204, 429)
@@ -60,10 +60,7 @@ public final class PeerRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> list(Request request) {
-    return ok(
-        request
-            .after(request.node().peers().list())
-            .thenApply(peers -> new PeerJson.Listing(peers.stream().map(PeerJson::of).toList())));
+    return ok(request.after(request.node().peers().list()).thenApply(PeerListing::new));
   }
 
   private static CompletionStage<Response> request(Request request, String id) {

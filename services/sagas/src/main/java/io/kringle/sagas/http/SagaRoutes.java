@@ -80,7 +80,7 @@ public final class SagaRoutes implements RouteProvider {
             .parameters(duration("wait"))
             .statuses(200, 404)
             .longRunning()
-            .returns(SagaJson.Saga.class)
+            .returns(SagaStatus.class)
             .to(SagaRoutes::find),
         post(
                 "retryCompensation",
@@ -154,7 +154,6 @@ public final class SagaRoutes implements RouteProvider {
                         .thenApply(Optional::of)
                         .exceptionallyCompose(failure -> saga.find(id)))
             .orElseGet(() -> saga.find(id));
-    return okOr404(
-        request.after(status).thenApply(found -> found.map(SagaJson.Saga::of)), missing(name, id));
+    return okOr404(request.after(status), missing(name, id));
   }
 }

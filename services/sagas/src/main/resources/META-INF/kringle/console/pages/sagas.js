@@ -40,11 +40,11 @@ function Saga({ name, id, close }) {
             ${saga.steps.map((step) => html`
               <li class=${TONES[step.state]}>
                 <span class="actions"><strong>${step.step}</strong><${State} state=${step.state} /></span>
-                ${(step.result || step.base64) && html`<${Payload} value=${step.result} base64=${step.base64} />`}
+                ${(step.result?.value || step.result?.base64) && html`<${Payload} ...${step.result} />`}
               </li>`)}
           </ol>
           <h3>Input</h3>
-          <${Payload} value=${saga.input} base64=${saga.base64} />
+          <${Payload} ...${saga.input} />
         </div>`}<//>
     <//>`;
 }

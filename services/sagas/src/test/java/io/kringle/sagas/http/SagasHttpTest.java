@@ -38,7 +38,7 @@ final class SagasHttpTest extends GatewayFixture {
 
     assertThat(end.path("state").asText()).isEqualTo("completed");
     assertThat(end.path("id").asText()).isEqualTo("a/1");
-    assertThat(end.at("/steps/0/result").asText()).isEqualTo("14");
+    assertThat(end.at("/steps/0/result/value").asText()).isEqualTo("14");
     assertThat(get("/v1/sagas").body()).contains("\"trip\"");
     assertThat(get("/v1/queues").body()).doesNotContain("trip");
     assertThat(get("/v1/queues/step%2Fdouble%2Ftrip/tasks?kind=ended").body())

@@ -4,9 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kringle.QueueStatus;
 import io.kringle.ScheduleStatus;
-import io.kringle.TaskState;
 import io.kringle.TaskStatus;
-import io.kringle.http.model.JsonBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,33 +12,8 @@ import java.util.Optional;
 public final class TaskJson {
   private TaskJson() {}
 
-  /** The status of a task. A result or body that is not UTF-8 is in {@code base64}. */
-  public record Task(
-      String id,
-      TaskState state,
-      int attempt,
-      int maxAttempts,
-      String reason,
-      Optional<String> result,
-      Optional<String> body,
-      Optional<String> base64) {
-    public static Task of(TaskStatus task) {
-      JsonBytes result = JsonBytes.of(task.output());
-      JsonBytes body = JsonBytes.of(task.body());
-      return new Task(
-          task.id(),
-          task.state(),
-          task.attempt(),
-          task.maxAttempts(),
-          task.reason(),
-          result.value(),
-          body.value(),
-          body.base64().or(result::base64));
-    }
-  }
-
   /** The response of {@code GET /v1/queues/{queue}/tasks}. */
-  public record TaskList(List<Task> tasks) {}
+  public record TaskList(List<TaskStatus> tasks) {}
 
   /** The response of {@code GET /v1/queues}. */
   public record QueueList(List<QueueStatus> queues) {}

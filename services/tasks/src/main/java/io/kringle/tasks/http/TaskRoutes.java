@@ -28,6 +28,7 @@ import io.kringle.TaskContext;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
+import io.kringle.TaskStatus;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
@@ -87,7 +88,7 @@ public final class TaskRoutes implements RouteProvider {
             .to(TaskRoutes::enqueueAll),
         get("getTask", TaskPaths.TASK, READ, "returns the status of a task")
             .statuses(200, 404)
-            .returns(TaskJson.Task.class)
+            .returns(TaskStatus.class)
             .to(TaskRoutes::find),
         delete("cancelTask", TaskPaths.TASK, PUBLISH, "cancels an unfinished task")
             .statuses(204, 404, 409)
@@ -225,16 +226,11 @@ public final class TaskRoutes implements RouteProvider {
     return ok(
         queue(request, name)
             .list(filter, query.text("after").orElse(""), limit)
-            .thenApply(
-                tasks -> new TaskJson.TaskList(tasks.stream().map(TaskJson.Task::of).toList())));
+            .thenApply(TaskJson.TaskList::new));
   }
 
   private static CompletionStage<Response> find(Request request, String name, String id) {
-    return request.readingValue(
-        () ->
-            okOr404(
-                queue(request, name).find(id).thenApply(task -> task.map(TaskJson.Task::of)),
-                missing(name, id)));
+    return request.readingValue(() -> okOr404(queue(request, name).find(id), missing(name, id)));
   }
 
   private static CompletionStage<Response> cancel(Request request, String name, String id) {

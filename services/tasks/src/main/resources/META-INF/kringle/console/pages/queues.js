@@ -56,9 +56,9 @@ function Task({ queue, id, close }) {
             ['Attempt', `${task.attempt} of ${task.maxAttempts}`],
             ['Reason', task.reason],
           ]} />
-          ${(task.body ?? task.result ?? task.base64) !== undefined && html`
+          ${(task.body ?? task.result) && html`
             <h3>${task.state === 'done' ? 'Result' : 'Body'}</h3>
-            <${Payload} value=${task.body ?? task.result} base64=${task.base64} />`}
+            <${Payload} ...${task.body ?? task.result} />`}
         </div>`}<//>
     <//>`;
 }

@@ -50,7 +50,7 @@ final class TasksHttpTest extends GatewayFixture {
 
       String good = add("over/tasks");
       assertThat(worker.answer(worker.next(), "", "done")).isEqualTo(204);
-      assertThat(await(good, "done").path("result").asText()).isEqualTo("done");
+      assertThat(await(good, "done").at("/result/value").asText()).isEqualTo("done");
     }
   }
 
@@ -141,8 +141,8 @@ final class TasksHttpTest extends GatewayFixture {
       assertThat(worker.tell(worker.next(), "", new byte[] {-1, -2}).statusCode()).isEqualTo(204);
     }
     JsonNode done = await(task, "done");
-    assertThat(done.path("base64").asText()).isEqualTo("//4=");
-    assertThat(done.has("result")).isFalse();
+    assertThat(done.at("/result/base64").asText()).isEqualTo("//4=");
+    assertThat(done.path("result").has("value")).isFalse();
   }
 
   @Test

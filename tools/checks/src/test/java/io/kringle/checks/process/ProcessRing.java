@@ -114,7 +114,7 @@ final class ProcessRing implements AutoCloseable {
 
   /** The name of the node that leads a key, as another node sees it. */
   String leader(String key, String seenBy) {
-    String id = web(seenBy).json("/v1/locate/" + key).path("leader").path("id").asText();
+    String id = web(seenBy).json("/v1/locate/" + key).path("leader").asText();
     return nodes.keySet().stream()
         .filter(name -> node(name).id().equals(id))
         .findFirst()

@@ -55,12 +55,17 @@ class RecoveryOfProcessesTest {
    */
   private static boolean hasEverything(Web node, String id) {
     for (JsonNode arc : node.json("/v1/ring/nodes").path("arcs")) {
-      for (JsonNode member : arc.path("members")) {
-        if (member.path("id").asText().equals(id)
-            && !arc.path("leader").asText().equals(id)
-            && member.path("lag").asLong(Long.MAX_VALUE) > 0) {
-          return false;
-        }
+      boolean follows =
+          arc.path("members").findValuesAsText("id").contains(id)
+              && !arc.path("leader").asText().equals(id);
+      if (follows
+          && arc.path("lags")
+              .valueStream()
+              .noneMatch(
+                  lag ->
+                      lag.path("member").asText().equals(id)
+                          && lag.path("entries").asLong() == 0)) {
+        return false;
       }
     }
     return true;

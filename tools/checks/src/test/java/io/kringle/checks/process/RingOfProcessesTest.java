@@ -2,6 +2,7 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -221,7 +222,8 @@ class RingOfProcessesTest {
   }
 
   private static boolean isLeaf(JvmNode node, Web seenBy) {
-    return seenBy.json("/v1/ring").path("leafSet").toString().contains(node.id());
+    JsonNode self = seenBy.json("/v1/ring");
+    return (self.path("clockwise") + " " + self.path("counterClockwise")).contains(node.id());
   }
 
   @Test
