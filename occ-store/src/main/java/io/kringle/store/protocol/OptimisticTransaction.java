@@ -55,7 +55,7 @@ final class OptimisticTransaction<T> {
   /** The keys at which this transaction may have a turn. */
   private final Set<String> turns = new LinkedHashSet<>();
 
-  private Optional<TransactionQueues.Place> place = Optional.empty();
+  private Optional<KeyQueues<Void>.Place> place = Optional.empty();
   private long turnId;
   private long ticket;
   private long turnMillis;
@@ -251,7 +251,7 @@ final class OptimisticTransaction<T> {
         next.takeTurns();
       } else {
         leaveQueues();
-        place = Optional.of(store.repetitions.join(keys, next::takeTurns));
+        place = Optional.of(store.repetitions.join(keys, none -> next.takeTurns()));
       }
     }
 
@@ -292,7 +292,7 @@ final class OptimisticTransaction<T> {
   }
 
   private void leaveQueues() {
-    place.ifPresent(TransactionQueues.Place::leave);
+    place.ifPresent(own -> own.leave(Optional.empty()));
   }
 
   private Duration since(long nanos) {

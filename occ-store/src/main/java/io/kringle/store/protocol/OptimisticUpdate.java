@@ -16,12 +16,13 @@ import io.kringle.store.protocol.KeyValues.AsyncResolver;
 import io.kringle.store.protocol.KeyValues.Entry;
 import io.kringle.store.protocol.KeyValues.Updated;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Runs one optimistic update of a key: reads the value, computes the new one, and writes it if the
- * version is unchanged. It waits for the node's earlier updates of the key ({@link UpdateQueues}).
+ * version is unchanged. It waits for the node's earlier updates of the key ({@link KeyQueues}).
  *
  * <p>An update skips its read if its predecessor read the key after this update had arrived. What
  * the predecessor read or wrote was then current at some time during this update, so a result that
@@ -54,7 +55,7 @@ final class OptimisticUpdate {
   private final long startedAt;
 
   private int attempts;
-  private boolean isQueued;
+  private Optional<KeyQueues<Known>.Place> place = Optional.empty();
   private long arrival;
   private Timer queueTimeout = Timer.NONE;
   private Optional<Known> known = Optional.empty();
@@ -67,7 +68,7 @@ final class OptimisticUpdate {
    * @param arrivals the updates up to this number had arrived before the last read was sent
    * @param token the series' fencing token; only its own writes keep the entry's fence up to date
    */
-  private record Known(Result<Entry> entry, long at, long arrivals, long token) {}
+  record Known(Result<Entry> entry, long at, long arrivals, long token) {}
 
   OptimisticUpdate(
       Store store,
@@ -85,12 +86,9 @@ final class OptimisticUpdate {
   }
 
   void enqueue() {
-    boolean isFirst = store.queues.add(key, this);
-    isQueued = true;
-    arrival = store.queues.arrivals();
-    if (isFirst) {
-      read();
-    } else {
+    place = Optional.of(store.updates.join(Collections.singleton(key), this::start));
+    arrival = store.updates.arrivals();
+    if (store.updates.size(key) > 1) {
       queueTimeout = store.world.after(timeLeft(), this::waitedTooLong);
     }
   }
@@ -103,21 +101,18 @@ final class OptimisticUpdate {
   }
 
   private void dequeue() {
-    if (isQueued) {
-      isQueued = false;
-      store.queues.remove(key, this).ifPresent(next -> next.follow(known));
-    }
+    place.ifPresent(own -> own.leave(known));
+    place = Optional.empty();
   }
 
-  /** Starts in a later step, so that a long queue does not become a deep recursion. */
-  private void follow(Optional<Known> earlier) {
+  private void start(Optional<Known> earlier) {
     queueTimeout.cancel();
     known = earlier.filter(each -> arrival <= each.arrivals() && each.token() == options.token());
-    store.later.add(() -> known.ifPresentOrElse(this::attempt, this::read));
+    known.ifPresentOrElse(this::attempt, this::read);
   }
 
   private void read() {
-    long arrivals = store.queues.arrivals();
+    long arrivals = store.updates.arrivals();
     store.records.read(
         key,
         store.timeout,
@@ -200,10 +195,10 @@ final class OptimisticUpdate {
   private void send(Write write) {
     Known from = known.orElseThrow();
     known = Optional.empty();
-    long arrivals = store.queues.arrivals();
+    long arrivals = store.updates.arrivals();
     store.records.update(
         write,
-        new UpdateAttempt(attempts, store.queues.hasWaiting(key)),
+        new UpdateAttempt(attempts, store.updates.size(key) > 1),
         store.timeout,
         result ->
             result.proceed(this::finish, outcome -> onOutcome(from, write, outcome, arrivals)));
@@ -289,7 +284,7 @@ final class OptimisticUpdate {
     } else if (elapsed().plus(wait).compareTo(wholeTimeout()) >= 0) {
       String reason = "the update of %s conflicted with other writes for %d ms";
       fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), elapsed().toMillis()));
-    } else if (!isQueued) {
+    } else if (place.isEmpty()) {
       enqueue();
     } else if (isImmediate) {
       attempt(current.get());

@@ -50,9 +50,11 @@ public final class Store implements KeyValues {
   final Records records;
   final Duration timeout;
   private final int maxValueBytes;
-  final UpdateQueues queues = new UpdateQueues();
-  final DeferredCalls later;
-  final TransactionQueues repetitions;
+  final KeyQueues<OptimisticUpdate.Known> updates;
+
+  /** Apart from the updates, which would otherwise wait for the other keys of a transaction. */
+  final KeyQueues<Void> repetitions;
+
   public final TransactionLoad transactions = new TransactionLoad();
 
   private int updatesInFlight;
@@ -60,8 +62,9 @@ public final class Store implements KeyValues {
   public Store(World world, Records records, StoreConfig config) {
     this.world = world;
     this.records = records;
-    this.later = new DeferredCalls(world);
-    this.repetitions = new TransactionQueues(later);
+    DeferredCalls later = new DeferredCalls(world);
+    this.updates = new KeyQueues<>(later);
+    this.repetitions = new KeyQueues<>(later);
     this.timeout = config.timeout();
     this.maxValueBytes = config.maxValueBytes();
   }

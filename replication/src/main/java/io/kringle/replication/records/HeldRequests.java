@@ -6,6 +6,7 @@ import io.kringle.replication.context.Callers;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,8 +15,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Holds the requests for keys that a transaction blocks, until it releases them. A request that is
- * still held at its deadline is answered with {@link ClientMessage.Locked}, and its sender retries.
+ * Holds the requests for keys that an intent or a turn blocks, until the key is released. A request
+ * that is still held at its deadline is answered with {@link ClientMessage.Locked}, and its sender
+ * retries.
  *
  * <p>Invariants: no queue is empty; the requests count for at most {@value #MAX_BYTES} bytes, and
  * further ones are answered at once.
@@ -72,6 +74,11 @@ public final class HeldRequests {
     totalBytes += held.bytes;
     queues.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(held);
     deadlines.set(held, until - world.now());
+  }
+
+  /** Returns the number of requests that wait for a key. */
+  public int size(String key) {
+    return queues.getOrDefault(key, Collections.emptySet()).size();
   }
 
   boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.kringle.replication.records;
 
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
 
@@ -12,18 +13,23 @@ public interface RecordInterceptor {
   /** Called after a write has been passed to the log. */
   default void proposed(WriteRequest write) {}
 
-  /** Called when a write has its outcome. */
-  default void decided(WriteRequest write) {}
+  /** Called when a write has its outcome. Returns true if it takes over the reply. */
+  default boolean decided(Attempt write, DataReply.WriteReply reply) {
+    return false;
+  }
 
   /** Called with the state of a record whose intent has blocked a request. */
   default void blocked(String key, StoredState state) {}
 
-  /** A write at the leader, before it is proposed. */
+  /** A write at the leader, until it is answered. */
   interface Attempt {
     WriteRequest request();
 
     /** Returns the time until which it may be held. */
     long until();
+
+    /** Returns the time at which it was last passed to the log. */
+    long proposedAt();
 
     void retry();
 

@@ -51,7 +51,8 @@ public final class RecordLeader implements LeaderDuty {
     leader.inOrder(id, request.bytes(), Reads.record(id, request.key()), write, done);
   }
 
-  void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
+  /** Reads a record, linearizably. */
+  public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
     Id id = Id.ofKey(read.key());
     ReadQueue.Read request = reply -> reader.read(id, read.key(), reply);
     // The operator's access token must stay readable during a restore.

@@ -195,6 +195,13 @@ public sealed interface RecordMessage extends ClientMessage {
       return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update, token, turn);
     }
 
+    /** Returns this request as a plain write, whose conflict brings no record. */
+    WriteRequest withoutUpdate() {
+      return update.isEmpty()
+          ? this
+          : new WriteRequest(op, write, born, endedBefore, Optional.empty(), token, turn);
+    }
+
     /** Returns this request in the name of a token. */
     public WriteRequest chargedTo(String label) {
       return label.equals(token)

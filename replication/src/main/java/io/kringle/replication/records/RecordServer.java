@@ -55,10 +55,10 @@ public final class RecordServer {
         RecordLeader::scan);
     server.on(RecordMessage.ReadAll.class, this::readAll);
     server.on(RecordMessage.ReadStale.class, this::readStale);
-    UpdateTurns turns = new UpdateTurns(server, this::write);
+
     server.onWrite(
         RecordMessage.WriteRequest.class,
-        (token, write, reply) -> turns.write(charged(token, write), reply));
+        (token, write, reply) -> write(charged(token, write), reply));
     server.onWrite(RecordMessage.WriteAll.class, this::writeAll);
   }
 
@@ -96,13 +96,16 @@ public final class RecordServer {
     here.forEach((leading, keys) -> leading.readAll(keys, together));
   }
 
-  /** Drops leader hints, as the caller must look up several leaders. */
+  /**
+   * Drops leader hints, as the caller must look up several leaders. The reply has no room for the
+   * records that the conflicts of updates bring.
+   */
   private void writeAll(
       Optional<String> token, RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
     Callbacks.gather(
         all.writes(),
         (RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> done) ->
-            write(charged(token, write), done),
+            write(charged(token, write.withoutUpdate()), done),
         each ->
             reply.accept(
                 new DataReply.WriteAllReply(

@@ -86,6 +86,7 @@ public final class RecordWriter {
     private final WriteRequest request;
     private final Consumer<ClientMessage.Reply> done;
     private final long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+    private long proposedAt;
 
     Pending(Id id, WriteRequest request, Consumer<ClientMessage.Reply> done) {
       this.id = id;
@@ -107,6 +108,7 @@ public final class RecordWriter {
       if (request.write().is(Edit.Settle.class)) {
         append(id, request, done);
       } else {
+        proposedAt = replica.node.world.now();
         append(id, request, this);
         for (RecordInterceptor interceptor : interceptors) {
           interceptor.proposed(request);
@@ -125,15 +127,22 @@ public final class RecordWriter {
     }
 
     @Override
+    public long proposedAt() {
+      return proposedAt;
+    }
+
+    @Override
     public void reply(ClientMessage.Reply reply) {
       done.accept(reply);
     }
 
     @Override
     public void accept(ClientMessage.Reply reply) {
-      if (reply instanceof DataReply.WriteReply) {
+      if (reply instanceof DataReply.WriteReply outcome) {
         for (RecordInterceptor interceptor : interceptors) {
-          interceptor.decided(request);
+          if (interceptor.decided(this, outcome)) {
+            return;
+          }
         }
       }
       if (!(reply instanceof ClientMessage.Locked)) {

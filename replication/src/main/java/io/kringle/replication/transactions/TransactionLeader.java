@@ -1,7 +1,11 @@
 package io.kringle.replication.transactions;
 
+import io.kringle.common.BackOff;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Reads;
+import io.kringle.replication.Transactions.TurnRequest;
+import io.kringle.replication.UpdateAttempt;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
@@ -16,28 +20,40 @@ import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.records.RecordReader;
 import io.kringle.ring.Id;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves the reads of transactions at the leader of an arc, and enforces their turns at its keys.
+ * Serves the reads of transactions at the leader of an arc, and gives transactions and updates
+ * their turns at its keys.
  */
 final class TransactionLeader implements LeaderDuty, RecordInterceptor {
+  /** The time that an update gets for its function. Each further attempt gets more. */
+  private static final Duration MIN_UPDATE_TURN = Duration.ofMillis(10);
+
+  private static final Duration MAX_UPDATE_TURN = Duration.ofMillis(200);
+
+  /** A turn allows for two attempts, each a round trip and a commit, which take about as long. */
+  private static final int COMMITS_PER_TURN = 5;
+
   private final ArcLeader leader;
   private final Replica replica;
+  private final RecordLeader records;
   private final RecordReader reader;
   private final KnownIntents intents;
   private final Tickets tickets;
-  private final TransactionTurns turns;
+  private final KeyTurns turns;
 
   TransactionLeader(ArcLeader leader, KnownIntents intents, Tickets tickets) {
-    RecordLeader records = leader.duty(RecordLeader.class);
+    this.records = leader.duty(RecordLeader.class);
     this.leader = leader;
     this.replica = leader.replica;
     this.reader = records.reader;
     this.intents = intents;
     this.tickets = tickets;
-    this.turns = new TransactionTurns(replica.node.world, replica.node.callers);
+    this.turns = new KeyTurns(replica.node.world, replica.node.callers);
     records.intercept(this);
   }
 
@@ -50,7 +66,11 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     ReadQueue.Read read = leader.unlessRestoring(reply -> read(id, key, until, hasTurn, reply));
     Runnable start =
         hasTurn
-            ? () -> turns.acquire(key, request.turn().get(), until, () -> read.answer(done), done)
+            ? () ->
+                turns.acquire(
+                    key,
+                    new KeyTurns.Request(
+                        request.turn().get(), false, until, () -> read.answer(done), done))
             : () -> leader.confirm(read, done);
     leader.inOrder(id, key.length(), Reads.record(id, key), start, done);
   }
@@ -125,8 +145,54 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   }
 
   @Override
-  public void decided(RecordMessage.WriteRequest write) {
-    turns.forget(write);
+  public boolean decided(Attempt write, DataReply.WriteReply reply) {
+    RecordMessage.WriteRequest request = write.request();
+    turns.forget(request);
+    if (request.update().isEmpty()) {
+      return false;
+    }
+    if (reply.outcome() instanceof WriteOutcome.Conflict) {
+      onConflict(write, request.update().get(), reply);
+      return true;
+    }
+    if (!request.update().get().moreFollow() || turns.isUsedUp(request.key())) {
+      turns.release(request.key(), KeyTurns.idOf(request));
+    }
+    return false;
+  }
+
+  /**
+   * Reports the conflict of an update when its turn begins. Otherwise the node with the shortest
+   * round trip, the leader itself, would win every time.
+   */
+  private void onConflict(Attempt write, UpdateAttempt attempt, DataReply.WriteReply conflict) {
+    String key = write.request().key();
+    long id = KeyTurns.idOf(write.request());
+    Runnable report = () -> reportWithRecord(write, conflict);
+    if (turns.isHeldBy(key, id)) {
+      // The holder has lost to a write that ignores its turn, or was already in the log.
+      report.run();
+      return;
+    }
+    long commitNanos = replica.node.world.now() - write.proposedAt();
+    Duration first = MIN_UPDATE_TURN.plusNanos(COMMITS_PER_TURN * commitNanos);
+    long millis = BackOff.grow(first, attempt.number(), MAX_UPDATE_TURN).toMillis();
+    // An update that has waited in vain, or lost its turn, goes before those that have not.
+    TurnRequest turn = new TurnRequest(id, tickets.next(), millis, attempt.number() > 1);
+    // The write is decided, so its sender gets the conflict even without a turn, before it resends.
+    long until = write.until() + MAX_UPDATE_TURN.toNanos();
+    turns.acquire(key, new KeyTurns.Request(turn, true, until, report, refusal -> report.run()));
+  }
+
+  private void reportWithRecord(Attempt write, DataReply.WriteReply conflict) {
+    records.read(
+        new RecordMessage.Read(write.request().key()),
+        read ->
+            write.reply(
+                read instanceof DataReply.ReadReply current
+                    ? new DataReply.WriteReply(
+                        conflict.outcome(), replica.known(), Optional.of(current))
+                    : conflict));
   }
 
   @Override

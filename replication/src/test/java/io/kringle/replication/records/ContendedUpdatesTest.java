@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.Transactions;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -80,6 +81,32 @@ final class ContendedUpdatesTest {
         .isBetween(Duration.ofMillis(150), Duration.ofMillis(300));
   }
 
+  @Test
+  void anUpdateWaitsForTheTurnOfATransactionAndTheOtherWayRound() {
+    grow(3);
+    cluster.node(0).put(KEY, "first");
+    assertThat(attempt(1, 19, 0)).isEqualTo(conflict(1, "first"));
+    Cluster.Node reader = cluster.node(2);
+    Transactions.TurnRequest younger = new Transactions.TurnRequest(2, 1_000, 300, false);
+    long begun = cluster.simulation.now();
+
+    Result<Transactions.Observation> read =
+        reader.call(
+            done ->
+                reader
+                    .replication
+                    .records()
+                    .transactions()
+                    .read(KEY, Optional.of(younger), Cluster.TIMEOUT, done));
+    long granted = cluster.simulation.now();
+    assertThat(attempt(1, 1, 1)).isEqualTo(written(2));
+
+    assertThat(read.isOk()).isTrue();
+    assertThat(Duration.ofNanos(granted - begun)).isGreaterThan(Duration.ofMillis(150));
+    assertThat(Duration.ofNanos(cluster.simulation.now() - granted))
+        .isGreaterThan(Duration.ofMillis(200));
+  }
+
   /** With 20 nodes, a record cannot remember the writes of all. */
   @ParameterizedTest
   @CsvSource({"3, true", "3, false", "20, true"})
@@ -134,7 +161,9 @@ final class ContendedUpdatesTest {
         written++;
         attempt(1, done.version());
       } else {
-        attempt(number + 1, outcome.current().orElseThrow().version());
+        // A conflict that still waits when its leader's term ends brings no record.
+        long conflicting = ((WriteOutcome.Conflict) outcome.write()).version();
+        attempt(number + 1, outcome.current().map(Versioned::version).orElse(conflicting));
       }
     }
   }

@@ -25,8 +25,7 @@ final class LocalRequestsTest {
                 .filter(method -> method.getName().equals("serve"))
                 .flatMap(method -> method.getAccessesToSelf().stream())
                 .map(access -> access.getOriginOwner().getSimpleName()))
-        .as("UpdateTurns is a part of the server, which continues requests that have arrived")
-        .containsOnly("LocalRequests", "OperationServer", "UpdateTurns");
+        .containsOnly("LocalRequests", "OperationServer");
   }
 
   /** A method that serves a request takes the receiver of its reply. */

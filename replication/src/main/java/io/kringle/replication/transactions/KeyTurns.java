@@ -19,26 +19,30 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reserves keys for a short time (a turn) for a transaction that has lost a conflict, so that its
- * retry can succeed. During a turn, the prepares of other transactions fail and plain writes wait,
- * so that small writers cannot starve a large one.
+ * Reserves a key for a short time (a turn) for a transaction or an update that has lost a conflict,
+ * so that its retry can succeed. During the turn of a transaction, the prepares of others fail and
+ * all other writes wait, so that small writers cannot starve a large one. During that of an update,
+ * only the updates of other nodes wait.
  *
- * <p>An older transaction takes the turn from a younger one, and a younger one waits, so there is
- * no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). Whenever a turn ends or is renewed,
- * the plain writes go first. Turns only delay or reject requests, so correctness does not depend on
- * them.
+ * <p>An older transaction takes the turn from a younger holder, and a younger one waits, so there
+ * is no deadlock (wound-wait; Rosenkrantz, Stearns, Lewis 1978). An update has only one key, and
+ * always waits. Whenever a turn ends or is renewed, the waiting writes go first. Turns only delay
+ * or reject requests, so correctness does not depend on them.
  */
-public final class TransactionTurns {
-  /** Limits the keys to 8 MiB. Beyond this number, a transaction proceeds without a turn. */
+final class KeyTurns {
+  /** Limits the keys to 8 MiB. Beyond this number, a request proceeds without a turn. */
   private static final int MAX_TURNS = 8_192;
 
   /** Beyond this number, the write that has waited longest may have to wait for another turn. */
   private static final int MAX_DELAYED_WRITES = 8_192;
 
+  /** The time that the nodes with further updates share before each has had a turn. */
+  private static final long ROUND_NANOS = Duration.ofMillis(10).toNanos();
+
   private final World world;
   private final Map<String, Granted> turns = new LinkedHashMap<>();
   private final HeldRequests writes;
-  private final HeldRequests transactions;
+  private final HeldRequests contenders;
 
   /** While a turn is passed on: the requests that compete for the next one. */
   private final Map<String, List<Request>> contests = new HashMap<>();
@@ -48,39 +52,37 @@ public final class TransactionTurns {
 
   private long grants;
 
-  private record Granted(TurnRequest turn, long number, Timer timeout) {}
+  private record Granted(
+      TurnRequest turn, boolean isUpdate, long number, long since, Timer timeout) {}
 
-  private record Request(
-      TurnRequest turn, long until, Runnable granted, Consumer<ClientMessage.Reply> done) {}
-
-  TransactionTurns(World world, Callers callers) {
-    this.world = world;
-    this.writes = new HeldRequests(world, callers);
-    this.transactions = new HeldRequests(world, callers);
-  }
-
-  /** Runs {@code granted} when the turn begins, or else replies by the time {@code until}. */
-  void acquire(
-      String key,
+  /**
+   * A request for a turn. Either {@code granted} runs, or {@code done} by the time {@code until}.
+   */
+  record Request(
       TurnRequest turn,
+      boolean isUpdate,
       long until,
       Runnable granted,
-      Consumer<ClientMessage.Reply> done) {
-    acquire(key, new Request(turn, until, granted, done));
+      Consumer<ClientMessage.Reply> done) {}
+
+  KeyTurns(World world, Callers callers) {
+    this.world = world;
+    this.writes = new HeldRequests(world, callers);
+    this.contenders = new HeldRequests(world, callers);
   }
 
-  private void acquire(String key, Request request) {
+  void acquire(String key, Request request) {
     List<Request> contest = contests.get(key);
     Granted current = turns.get(key);
     if (contest != null) {
       contest.add(request);
     } else if (current == null || current.turn().id() == request.turn().id()) {
       grant(key, request);
-    } else if (request.turn().precedes(current.turn())) {
+    } else if (!request.isUpdate() && request.turn().precedes(current.turn())) {
       // It is not held first, because younger requests may have filled the queue.
       passOn(key, List.of(request));
     } else {
-      transactions.hold(
+      contenders.hold(
           key, key.length(), request.until(), () -> acquire(key, request), request.done());
     }
   }
@@ -89,7 +91,8 @@ public final class TransactionTurns {
     remove(key);
     if (turns.size() < MAX_TURNS) {
       Timer timeout = world.after(Duration.ofMillis(request.turn().millis()), () -> passOn(key));
-      turns.put(key, new Granted(request.turn(), ++grants, timeout));
+      turns.put(
+          key, new Granted(request.turn(), request.isUpdate(), ++grants, world.now(), timeout));
     }
     writes.release(key);
     request.granted().run();
@@ -98,17 +101,36 @@ public final class TransactionTurns {
   /** Whether a transaction other than that with this turn id has the turn at a key. */
   boolean isTakenByOther(String key, long turn) {
     Granted current = turns.isEmpty() ? null : turns.get(key);
-    return current != null && current.turn().id() != turn;
+    return current != null && !current.isUpdate() && current.turn().id() != turn;
+  }
+
+  /** Whether the turn at a key has this id. */
+  boolean isHeldBy(String key, long turn) {
+    Granted current = turns.get(key);
+    return current != null && current.turn().id() == turn;
+  }
+
+  /** Whether the turn at a key has lasted for its share of a round. */
+  boolean isUsedUp(String key) {
+    Granted current = turns.get(key);
+    return current == null
+        || world.now() - current.since() >= ROUND_NANOS / (1 + contenders.size(key));
+  }
+
+  /** Returns the id of a write's turn; 0 if it has none. The updates of a node share one id. */
+  static long idOf(WriteRequest write) {
+    return write.update().isPresent() ? (write.op().session() >>> 1) | 1 : write.turn();
   }
 
   /**
-   * Whether a plain write must wait for the turn at its key. It waits only for the first that it
-   * meets, however often it is sent.
+   * Whether a write must wait for the turn at its key. It waits only for the first that it meets,
+   * however often it is sent.
    */
   boolean delays(WriteRequest write) {
     Granted current = turns.isEmpty() ? null : turns.get(write.key());
     return current != null
-        && current.turn().id() != write.turn()
+        && (!current.isUpdate() || write.update().isPresent())
+        && current.turn().id() != idOf(write)
         && delayed.computeIfAbsent(write.op(), first -> current.number()) == current.number();
   }
 
@@ -119,15 +141,14 @@ public final class TransactionTurns {
     }
   }
 
-  /** Holds a plain write until the current turn ends. */
+  /** Holds a write until the current turn ends. */
   void hold(String key, int bytes, long until, Runnable retry, Consumer<ClientMessage.Reply> done) {
     writes.hold(key, bytes, until, retry, done);
   }
 
   /** Ends a turn, if it is the current one. */
   void release(String key, long turn) {
-    Granted current = turn == 0 ? null : turns.get(key);
-    if (current != null && current.turn().id() == turn) {
+    if (turn != 0 && isHeldBy(key, turn)) {
       passOn(key);
     }
   }
@@ -140,7 +161,7 @@ public final class TransactionTurns {
     remove(key);
     List<Request> contest = new ArrayList<>(newcomers);
     contests.put(key, contest);
-    transactions.release(key);
+    contenders.release(key);
     writes.release(key);
     contests.remove(key);
     contest.sort(Comparator.comparing(Request::turn, TurnRequest.OLDEST_FIRST));
@@ -158,6 +179,6 @@ public final class TransactionTurns {
   void end() {
     List.copyOf(turns.keySet()).forEach(this::remove);
     writes.end();
-    transactions.end();
+    contenders.end();
   }
 }
