@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * item leaves no tombstone.
  *
  * <p>Only the leader changes a collection. Other nodes send a {@link #request} to the leader's
- * {@link Handler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later term
- * starts from the items.
+ * {@link RequestHandler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later
+ * term starts from the items.
  *
  * <p>An exception in a handler <em>suspends</em> the one collection: its leader rejects its
  * requests for a while, and the handler sees the end of the term. The items stay as they are.
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
 public interface ItemCollections {
-  /** The maximum time for which a handler may hold back its reply to a {@link #longPoll}. */
+  /** The maximum time for which a handler may hold back its reply to a long poll. */
   Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(2);
 
   /** The maximum that a crash sets {@link #time} back while a handler has a deadline. */
@@ -55,21 +55,8 @@ public interface ItemCollections {
    * @param done the reply; {@code UNAVAILABLE} if the request had and will have no effect, {@code
    *     OUTCOME_UNKNOWN} if it may have one
    */
-  void request(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
-
-  /** Sends a request with an id, by which the handler recognizes its copies. */
-  void command(
-      Id collection,
-      CommandId id,
-      Message request,
-      Duration timeout,
-      Consumer<Result<Message>> done);
-
-  /**
-   * Sends a request whose reply the handler may hold back for up to {@link #LONG_POLL_TIMEOUT}. An
-   * ordinary request is retried after a second.
-   */
-  void longPoll(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
+  void request(
+      Id collection, Message request, RequestOptions options, Consumer<Result<Message>> done);
 
   /**
    * Returns the collection's clock, in milliseconds since its arc was created; 0 if this node does
@@ -109,31 +96,16 @@ public interface ItemCollections {
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
-  /** Returns a new loader, for an activity that no request starts. */
-  ItemLoader newLoader();
-
-  /** Returns the token of the request with which a {@link Handler} is being called. */
-  String caller();
-
-  /** Returns the budget that all in-memory state of this node's handlers shares. */
-  LeaderMemory memory();
-
-  /** Returns the space that this node's storage has left. */
-  StorageSpace space();
-
-  /** Returns the approximate size of all data in this node's storage; 0 if it is unknown. */
-  long storedBytes();
-
-  /** Asks this node's storage to free the space of deleted data, although it is not low yet. */
-  void reclaimSpace();
+  /** Returns the storage of this node. */
+  LocalStorage storage();
 
   /** Returns the arcs of which this node stores a replica, or is receiving one. */
-  List<Placement> placements();
+  List<LocalStorage.Placement> placements();
 
   /**
    * Runs code of a collection's handler, and suspends the collection if that code throws. The calls
-   * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. A service
-   * guards all other uses of a handler's state.
+   * of {@link RequestHandler#onRequest} and {@link Handler#onItemsFound} are guarded already. A
+   * service guards all other uses of a handler's state.
    */
   void guard(Id collection, Runnable action);
 
@@ -147,11 +119,47 @@ public interface ItemCollections {
    *
    * @throws IllegalStateException if the kind already has a handler
    */
-  void register(CollectionKind kind, Handler handler);
+  void register(CollectionKind kind, RequestHandler requests, Handler handler);
 
-  /** Handles the requests for the item collections of one kind that this node leads. */
+  /**
+   * How a request is sent.
+   *
+   * @param id lets the handler recognize the copies of a command
+   * @param isLongPoll whether the handler may hold back its reply for up to {@link
+   *     #LONG_POLL_TIMEOUT}. Any other request is retried after a second
+   */
+  record RequestOptions(Duration timeout, Optional<CommandId> id, boolean isLongPoll) {
+
+    /** Returns the options of a request that has no id and is answered soon. */
+    public static RequestOptions within(Duration timeout) {
+      return new RequestOptions(timeout, Optional.empty(), false);
+    }
+
+    /** Returns the options of a command. */
+    public static RequestOptions command(CommandId id, Duration timeout) {
+      return new RequestOptions(timeout, Optional.of(id), false);
+    }
+  }
+
+  /** The id with which a request was sent, and the label of the token that is charged for it. */
+  record Sender(Optional<CommandId> id, String token) {}
+
+  /** Answers the requests for the item collections of one kind that this node leads. */
+  @FunctionalInterface
+  interface RequestHandler {
+
+    /**
+     * Handles a request. If the term ends before the reply, the sender retries at the next leader.
+     *
+     * @param answer must be called once, in this step or a later one: with a reply, or a {@code
+     *     CollectionRejected}
+     */
+    void onRequest(Id collection, Message request, Sender sender, Consumer<Message> answer);
+  }
+
+  /** Manages the in-memory state of the item collections of one kind that this node leads. */
   interface Handler {
-    /** Returns the types of the requests that this handler answers. All others are rejected. */
+    /** Returns the types of the requests that are answered. All others are rejected. */
     List<Class<? extends Message>> requestTypes();
 
     /**
@@ -161,26 +169,11 @@ public interface ItemCollections {
     String describe(Id collection);
 
     /**
-     * Handles a request. If the term ends before the reply, the sender retries at the next leader.
-     *
-     * @param answer must be called once, in this step or a later one: with a reply, or a {@code
-     *     CollectionRejected}
-     */
-    void onRequest(Id collection, Message request, Consumer<Message> answer);
-
-    /** Handles a request that was sent with an id. */
-    default void onCommand(Id collection, CommandId id, Message request, Consumer<Message> answer) {
-      onRequest(collection, request, answer);
-    }
-
-    /**
      * Reads or names the items that a request, or without one {@link #onItemsFound}, will read, so
      * that they are loaded from disk first. It is a {@linkplain ItemLoader#isLoaded dry run}.
      */
-    default void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {}
-
-    /** Makes the dry run of what {@link #onCommand} reads in addition. */
-    default void prefetchCommand(Id collection, CommandId id) {}
+    default void prefetch(
+        Id collection, Optional<Message> request, Optional<CommandId> id, ItemPrefetcher items) {}
 
     /**
      * Returns the work that must precede an exact {@link #prefetch}, such as building a state. It

@@ -35,7 +35,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
-import io.kringle.replication.Placement;
+import io.kringle.replication.LocalStorage.Placement;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Passes the requests and events of a service's collections to their states and its hooks. */
-final class RequestDispatcher<S extends ServiceState> implements ItemCollections.Handler {
+final class RequestDispatcher<S extends ServiceState>
+    implements ItemCollections.RequestHandler, ItemCollections.Handler {
   private static final Message NOT_LEADER =
       Rejections.of(
           Failure.of(Failure.Kind.UNAVAILABLE, "the collection has no leader at the moment"));
@@ -52,17 +53,9 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   }
 
   @Override
-  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    serve(collection, Optional.empty(), (LeaderRequest<?>) request, answer);
-  }
-
-  @Override
-  public void onCommand(Id collection, CommandId id, Message request, Consumer<Message> answer) {
-    serve(collection, Optional.of(id), (LeaderRequest<?>) request, answer);
-  }
-
-  private void serve(
-      Id collection, Optional<CommandId> id, LeaderRequest<?> request, Consumer<Message> answer) {
+  public void onRequest(
+      Id collection, Message message, ItemCollections.Sender sender, Consumer<Message> answer) {
+    LeaderRequest<?> request = (LeaderRequest<?>) message;
     if (!isOwn(collection)) {
       answer.accept(FOREIGN);
       return;
@@ -72,9 +65,9 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
     boolean isServed =
         states.serve(
             collection,
-            host.collections.caller(),
+            sender.token(),
             (state, context) -> {
-              handler.serve(state, context, id, request, answer);
+              handler.serve(state, context, sender.id(), request, answer);
               state.afterRequest(request);
             });
     if (!isServed) {
@@ -84,15 +77,12 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   }
 
   @Override
-  public void prefetch(Id collection, Optional<Message> request, ItemPrefetcher items) {
+  public void prefetch(
+      Id collection, Optional<Message> request, Optional<CommandId> id, ItemPrefetcher items) {
     if (isOwn(collection)) {
       states.prefetch(collection, request.map(known -> (LeaderRequest<?>) known), items);
+      id.ifPresent(command -> states.prefetchReceipt(collection, command));
     }
-  }
-
-  @Override
-  public void prefetchCommand(Id collection, CommandId id) {
-    states.prefetchReceipt(collection, id);
   }
 
   @Override

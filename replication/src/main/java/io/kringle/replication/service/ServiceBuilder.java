@@ -276,7 +276,8 @@ public final class ServiceBuilder<S extends ServiceState> {
   public ReplicatedService<S> start(ServiceHost host) {
     ServiceClient client = new ServiceClient(host, kind, this::mode);
     ReplicatedService<S> service = new ReplicatedService<>(host, this, client);
-    host.collections.register(kind, new RequestDispatcher<>(host, this, service.states));
+    RequestDispatcher<S> dispatcher = new RequestDispatcher<>(host, this, service.states);
+    host.collections.register(kind, dispatcher, dispatcher);
     host.clients.put(kind, client);
     return service;
   }

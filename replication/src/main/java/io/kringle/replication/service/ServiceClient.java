@@ -5,6 +5,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -101,11 +102,10 @@ public final class ServiceClient {
       LeaderRequest<R> command,
       Duration timeout,
       Consumer<Result<R>> done) {
-    host.collections.command(
+    host.collections.request(
         kind.collection(collection),
-        id,
         command,
-        timeout,
+        RequestOptions.command(id, timeout),
         result -> done.accept(result.then(response -> ResponseTypes.cast(command, response))));
   }
 
@@ -288,13 +288,8 @@ public final class ServiceClient {
               done.accept(typed);
             }
           };
-      if (id.isPresent()) {
-        host.collections.command(collection, id.get(), request, left, receiver);
-      } else if (mode == Mode.LONG_POLL) {
-        host.collections.longPoll(collection, request, left, receiver);
-      } else {
-        host.collections.request(collection, request, left, receiver);
-      }
+      host.collections.request(
+          collection, request, new RequestOptions(left, id, mode == Mode.LONG_POLL), receiver);
     }
 
     private void onFailure(

@@ -103,7 +103,7 @@ public final class ServiceContext implements Scheduler {
 
   /** Returns a new loader, whose retries end with the state. */
   public ItemLoader newLoader() {
-    ItemLoader loader = host.collections.newLoader();
+    ItemLoader loader = host.newLoader();
     return (dryRun, retry) -> loader.isLoaded(dryRun, () -> guard(retry));
   }
 

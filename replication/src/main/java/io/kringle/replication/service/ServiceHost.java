@@ -4,8 +4,8 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.Placement;
-import io.kringle.replication.StorageSpace;
+import io.kringle.replication.LocalStorage;
+import io.kringle.replication.LocalStorage.Placement;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -65,27 +65,16 @@ public final class ServiceHost {
 
   /** Returns a new loader, for an activity that belongs to no single state. */
   public ItemLoader newLoader() {
-    return collections.newLoader();
+    return storage().newLoader();
   }
 
   /** Returns the budget that all in-memory state of this node's leaders shares. */
   public LeaderMemory memory() {
-    return collections.memory();
+    return storage().memory();
   }
 
-  /** Returns the space that this node's storage has left. */
-  public StorageSpace space() {
-    return collections.space();
-  }
-
-  /** Returns the approximate size of all data in this node's storage; 0 if it is unknown. */
-  public long storedBytes() {
-    return collections.storedBytes();
-  }
-
-  /** Asks this node's storage to free the space of deleted data, although it is not low yet. */
-  public void reclaimSpace() {
-    collections.reclaimSpace();
+  public LocalStorage storage() {
+    return collections.storage();
   }
 
   /** Returns the arcs of which this node stores a replica, or is receiving one. */

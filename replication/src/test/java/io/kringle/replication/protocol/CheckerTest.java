@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
@@ -97,10 +98,7 @@ final class CheckerTest {
               LimitedTransfer.of(ReplicationConfig.DEFAULT, 2_000, 100)
                   .withLog(log, 1 << 20)
                   .withReplaceAfter(Duration.ofSeconds(1 + random.nextInt(5))));
-      cluster.assembled =
-          node ->
-              node.collections()
-                  .register(CountingHandler.KIND, new CountingHandler(node.collections()));
+      cluster.assembled = node -> CountingHandler.register(node.collections());
       for (int i = 0; i < KEYS; i++) {
         histories.add(new History("key " + i));
       }
@@ -147,7 +145,11 @@ final class CheckerTest {
                 done ->
                     node.replication
                         .collections()
-                        .request(COLLECTION, CountingHandler.request(request), TIMEOUT, done));
+                        .request(
+                            COLLECTION,
+                            CountingHandler.request(request),
+                            RequestOptions.within(TIMEOUT),
+                            done));
         assertThat(again.map(CountingHandler::answered))
             .isEqualTo(Result.ok(numbered.get(request)));
       }
@@ -222,7 +224,7 @@ final class CheckerTest {
           .request(
               COLLECTION,
               CountingHandler.request(request),
-              TIMEOUT,
+              RequestOptions.within(TIMEOUT),
               result -> result.map(answer -> reply(request, CountingHandler.answered(answer))));
     }
 

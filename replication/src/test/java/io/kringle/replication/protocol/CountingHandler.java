@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  * Numbers questions, each once: the first is told 1, and the same question the same number. It
  * decides by changes that are under way, as a handler may.
  */
-public final class CountingHandler implements ItemCollections.Handler {
+public final class CountingHandler
+    implements ItemCollections.RequestHandler, ItemCollections.Handler {
   public static final CollectionKind KIND = new CollectionKind(7);
 
   private static final String COUNT = "count";
@@ -34,8 +35,18 @@ public final class CountingHandler implements ItemCollections.Handler {
   /** Item collections that were met on a walk. */
   public final Set<Id> found = new LinkedHashSet<>();
 
-  public CountingHandler(ItemCollections collections) {
+  private CountingHandler(ItemCollections collections) {
     this.collections = collections;
+  }
+
+  public static CountingHandler register(ItemCollections collections) {
+    return register(collections, KIND);
+  }
+
+  public static CountingHandler register(ItemCollections collections, CollectionKind kind) {
+    CountingHandler handler = new CountingHandler(collections);
+    collections.register(kind, handler, handler);
+    return handler;
   }
 
   /** What is known of an item collection in one term. */
@@ -123,7 +134,8 @@ public final class CountingHandler implements ItemCollections.Handler {
   }
 
   @Override
-  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+  public void onRequest(
+      Id collection, Message request, ItemCollections.Sender sender, Consumer<Message> answer) {
     LeaderTerm now = collections.term(collection).orElseThrow();
     Counter counter = counters.get(collection);
     if (counter == null || !counter.term.equals(now)) {

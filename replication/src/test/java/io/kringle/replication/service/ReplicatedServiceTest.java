@@ -9,6 +9,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.FakeRouting;
 import io.kringle.replication.protocol.ServiceMessages.Add;
@@ -148,7 +149,11 @@ final class ReplicatedServiceTest {
     sender
         .replication
         .collections()
-        .command(ID, new CommandId(session, sequence), command, LONG, results::add);
+        .request(
+            ID,
+            command,
+            RequestOptions.command(new CommandId(session, sequence), LONG),
+            results::add);
     return await(results);
   }
 

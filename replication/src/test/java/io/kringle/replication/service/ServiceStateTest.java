@@ -10,6 +10,7 @@ import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.SpaceLevel;
@@ -39,7 +40,7 @@ final class ServiceStateTest {
   private static final Id ID = KIND.collection("sum");
 
   private final Operator ring = Operator.ofRing(1);
-  private final LeaderMemory memory = ring.node().replication.collections().memory();
+  private final LeaderMemory memory = ring.node().replication.collections().storage().memory();
   private final List<Id> loads = new ArrayList<>();
 
   /** The heap of each state; a state that has some is not idle. */
@@ -170,7 +171,9 @@ final class ServiceStateTest {
     ItemCollections collections = ring.node().replication.collections();
     CommandId id = new CommandId(7, 1);
     Consumer<Consumer<Result<Message>>> send =
-        done -> collections.command(ID, id, new Add(1), Duration.ofSeconds(5), done);
+        done ->
+            collections.request(
+                ID, new Add(1), RequestOptions.command(id, Duration.ofSeconds(5)), done);
     Outcomes.valueOf(ring.node().<Message>call(send::accept));
     evict(Receipt.KEY_PREFIX + id.session());
 

@@ -13,6 +13,7 @@ import io.kringle.leases.messages.LeaseMessage.Withdraw;
 import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -106,7 +107,7 @@ final class LateAcquireTest {
                 stack(sender)
                     .services()
                     .collections()
-                    .command(SHARD, id, request, LIMIT, results::add));
+                    .request(SHARD, request, RequestOptions.command(id, LIMIT), results::add));
     ring.await(() -> !results.isEmpty(), LIMIT);
     return results.get(0).<Object>fold(response -> response, failure -> failure);
   }

@@ -11,6 +11,7 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.messages.ClientMessage;
@@ -122,7 +123,10 @@ public abstract class ServiceContract<R extends Message> {
   @Test
   void anUnknownRequestIsRejected() {
     Result<Message> result =
-        await(done -> collections(sender).request(collection(), foreignRequest(), LIMIT, done));
+        await(
+            done ->
+                collections(sender)
+                    .request(collection(), foreignRequest(), RequestOptions.within(LIMIT), done));
 
     assertThat(failure(result).kind()).isEqualTo(Failure.Kind.INVALID);
     value(callCommand());
@@ -179,7 +183,8 @@ public abstract class ServiceContract<R extends Message> {
 
   /** Sends the command with a fixed id, as its client does in each attempt. */
   private void sendCopy(Consumer<Result<Message>> done) {
-    collections(sender).command(collection(), COMMAND_ID, command(self()), LIMIT, done);
+    RequestOptions options = RequestOptions.command(COMMAND_ID, LIMIT);
+    collections(sender).request(collection(), command(self()), options, done);
   }
 
   private Result<R> callCommand() {

@@ -101,6 +101,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
         .ifPresent(text -> report.problem(Finding.OTHER_RING, text));
     replication
         .collections()
+        .storage()
         .memory()
         .warning()
         .ifPresent(text -> report.action(Finding.LEADER_MEMORY_LOW, text));

@@ -32,7 +32,7 @@ public final class StackMetrics {
     add(routing, metrics);
     add(nat, metrics);
     add(replication.stats(), metrics);
-    add(replication.collections().memory(), metrics);
+    add(replication.collections().storage().memory(), metrics);
     add(replication.suspended(), metrics);
     addArcs(replication, metrics);
     return metrics

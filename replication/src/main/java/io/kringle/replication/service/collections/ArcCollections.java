@@ -4,6 +4,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.SpaceLevel;
@@ -85,7 +86,7 @@ public final class ArcCollections {
     slots
         .admit(sender, token, collection, ask.request().size(), done)
         .ifPresentOrElse(
-            open -> pass(handler.get(), ask, token, request.get(), open),
+            open -> pass(ask, token, request.get(), open),
             () -> done.accept(new ClientMessage.Busy()));
   }
 
@@ -98,23 +99,13 @@ public final class ArcCollections {
         .map(work -> () -> guard(collection, work));
   }
 
-  /** Reads what {@link #handle} will read. */
-  void dryRun(
-      StorageReader reader, CollectionMessage.CollectionRequest ask, Optional<Message> request) {
-    Id collection = ask.collection();
-    dryRun(reader, collection, request);
-    Optional<ItemCollections.Handler> handler = handlers.of(collection);
-    if (ask.id().isPresent() && handler.isPresent()) {
-      itemReader.dryRun(reader, () -> handler.get().prefetchCommand(collection, ask.id().get()));
-    }
-  }
-
   /** Makes the dry run of a request; without one, that of {@link #onItemsFound}. */
-  void dryRun(StorageReader reader, Id collection, Optional<Message> request) {
-    itemReader.dryRun(reader, () -> prefetch(collection, request));
+  void dryRun(
+      StorageReader reader, Id collection, Optional<Message> request, Optional<CommandId> id) {
+    itemReader.dryRun(reader, () -> prefetch(collection, request, id));
   }
 
-  private void prefetch(Id collection, Optional<Message> request) {
+  private void prefetch(Id collection, Optional<Message> request, Optional<CommandId> id) {
     if (isClosed(collection)) {
       return;
     }
@@ -127,7 +118,7 @@ public final class ArcCollections {
         .filter(
             handler ->
                 request.isEmpty() || handler.requestTypes().contains(request.get().getClass()))
-        .ifPresent(handler -> handler.prefetch(collection, request, items));
+        .ifPresent(handler -> handler.prefetch(collection, request, id, items));
   }
 
   Optional<Message> decode(Bytes request) {
@@ -156,7 +147,6 @@ public final class ArcCollections {
   }
 
   private void pass(
-      ItemCollections.Handler handler,
       CollectionMessage.CollectionRequest ask,
       String token,
       Message request,
@@ -165,12 +155,11 @@ public final class ArcCollections {
     Consumer<Message> answer =
         reply ->
             open.answer(reply instanceof CollectionRejected rejection ? rejection : encode(reply));
-    Runnable call =
-        ask.id().isPresent()
-            ? () -> handler.onCommand(collection, ask.id().get(), request, answer)
-            : () -> handler.onRequest(collection, request, answer);
+    ItemCollections.Sender sender = new ItemCollections.Sender(ask.id(), token);
     replica.node.callers.current = token;
-    guard(collection, call);
+    guard(
+        collection,
+        () -> handlers.requests(collection).onRequest(collection, request, sender, answer));
   }
 
   private ClientMessage.Reply encode(Message reply) {

@@ -7,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -19,26 +20,37 @@ public final class CollectionHandlers {
   private static final int FRAMES_TO_SUSPEND = 2_048;
 
   private final World world;
-  private final Map<CollectionKind, ItemCollections.Handler> byKind =
+  private final Map<CollectionKind, Registered> byKind =
       new TreeMap<>(Comparator.comparingInt(CollectionKind::number));
 
   /** The error that has interrupted {@link #changeReplica}, and must end the node's instance. */
   private @Nullable Error fatal;
+
+  private record Registered(
+      ItemCollections.RequestHandler requests, ItemCollections.Handler handler) {}
 
   CollectionHandlers(World world) {
     this.world = world;
   }
 
   /** Registers the handler of a kind, as {@link ItemCollections#register} specifies. */
-  public void register(CollectionKind kind, ItemCollections.Handler handler) {
-    if (byKind.putIfAbsent(kind, handler) != null) {
+  void register(
+      CollectionKind kind,
+      ItemCollections.RequestHandler requests,
+      ItemCollections.Handler handler) {
+    if (byKind.putIfAbsent(kind, new Registered(requests, handler)) != null) {
       throw new IllegalStateException(kind + " already has a handler");
     }
   }
 
   /** Returns the handler of a collection; empty if its kind is not registered here. */
   public Optional<ItemCollections.Handler> of(Id collection) {
-    return Optional.ofNullable(byKind.get(CollectionKind.of(collection)));
+    return Optional.ofNullable(byKind.get(CollectionKind.of(collection))).map(Registered::handler);
+  }
+
+  /** Returns the handler of the requests for a collection whose kind is registered here. */
+  ItemCollections.RequestHandler requests(Id collection) {
+    return Objects.requireNonNull(byKind.get(CollectionKind.of(collection))).requests();
   }
 
   /** Asks the handler of a collection; returns {@code fallback} if there is none, or it throws. */
@@ -61,32 +73,26 @@ public final class CollectionHandlers {
   /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
     return byKind.values().stream()
-        .anyMatch(handler -> ask(handler, each -> each.hasDeadline(range), true));
+        .anyMatch(each -> ask(each.handler(), it -> it.hasDeadline(range), true));
   }
 
   /** Tells the handler of a collection that the collection was suspended or resumed. */
   public void leadershipChanged(Id collection) {
-    of(collection).ifPresent(this::leadershipChanged);
+    of(collection)
+        .ifPresent(handler -> guard(collection, handler::onLeadershipChanged, fault -> {}));
   }
 
   void leadershipChanged() {
-    byKind.values().forEach(this::leadershipChanged);
+    byKind.forEach((kind, each) -> guard(kind, each.handler()::onLeadershipChanged, fault -> {}));
   }
 
+  /**
+   * Runs code of the handler of a collection or a kind; reports whatever it throws, also to {@code
+   * failed}.
+   */
   // Justification for the broad catch: a defect in one feature must not stop the node.
   @SuppressWarnings("IllegalCatch")
-  private void leadershipChanged(ItemCollections.Handler handler) {
-    try {
-      handler.onLeadershipChanged();
-    } catch (Throwable thrown) {
-      contain("the handler of a collection", thrown);
-    }
-  }
-
-  /** Runs code of a collection's handler; reports whatever it throws, also to {@code failed}. */
-  // Justification for the broad catch: a defect in one feature must not stop the node.
-  @SuppressWarnings("IllegalCatch")
-  public void guard(Id collection, Runnable action, Consumer<RuntimeException> failed) {
+  void guard(Object collection, Runnable action, Consumer<RuntimeException> failed) {
     try {
       action.run();
     } catch (Throwable thrown) {

@@ -58,7 +58,7 @@ final class CollectionLeader implements LeaderDuty {
             done.accept(new ClientMessage.Busy());
           }
         };
-    Reads rows = from -> collections.dryRun(from, ask, request);
+    Reads rows = from -> collections.dryRun(from, id, request, ask.id());
     // The request waits in both its forms.
     int bytes = 2 * ask.request().size();
     // The preparation waits ahead of the request, whose own dry run therefore follows it.
@@ -106,7 +106,7 @@ final class CollectionLeader implements LeaderDuty {
         .filter(row -> StorageKeys.keyOnCollection(row.key()).isPresent())
         .map(ArcStorage.StoredRecord::id)
         .distinct()
-        .forEach(id -> collections.dryRun(reader, id, Optional.empty()));
+        .forEach(id -> collections.dryRun(reader, id, Optional.empty(), Optional.empty()));
   }
 
   @Override

@@ -5,12 +5,12 @@ import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
-import io.kringle.replication.Placement;
+import io.kringle.replication.LocalStorage;
+import io.kringle.replication.LocalStorage.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Gives callers on this node access to replicated collections, wherever they are stored. */
-public final class RingCollections implements ItemCollections, SuspendedCollections {
+public final class RingCollections implements ItemCollections, LocalStorage, SuspendedCollections {
   private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(50);
 
   public final CollectionHandlers handlers;
@@ -83,33 +83,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
 
   @Override
   public void request(
-      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    ask(collection, request, false, Optional.empty(), timeout, done);
-  }
-
-  @Override
-  public void command(
-      Id collection,
-      CommandId id,
-      Message request,
-      Duration timeout,
-      Consumer<Result<Message>> done) {
-    ask(collection, request, false, Optional.of(id), timeout, done);
-  }
-
-  @Override
-  public void longPoll(
-      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    ask(collection, request, true, Optional.empty(), timeout, done);
-  }
-
-  private void ask(
-      Id collection,
-      Message request,
-      boolean isHeld,
-      Optional<CommandId> id,
-      Duration timeout,
-      Consumer<Result<Message>> done) {
+      Id collection, Message request, RequestOptions options, Consumer<Result<Message>> done) {
     Bytes encoded = Bytes.of(node.codec.encode(request));
     if (encoded.size() > MAX_MESSAGE_BYTES) {
       String reason =
@@ -120,8 +94,12 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
     client.execute(
         collection,
         new CollectionMessage.CollectionRequest(
-            collection, encoded, isHeld, id, node.callers.ofRequest.apply(request)),
-        timeout,
+            collection,
+            encoded,
+            options.isLongPoll(),
+            options.id(),
+            node.callers.ofRequest.apply(request)),
+        options.timeout(),
         result ->
             callbacks.add(
                 client.counting(
@@ -262,8 +240,8 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   }
 
   @Override
-  public String caller() {
-    return node.callers.current;
+  public LocalStorage storage() {
+    return this;
   }
 
   @Override
@@ -272,7 +250,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   }
 
   @Override
-  public void register(CollectionKind kind, Handler handler) {
-    handlers.register(kind, handler);
+  public void register(CollectionKind kind, RequestHandler requests, Handler handler) {
+    handlers.register(kind, requests, handler);
   }
 }

@@ -139,17 +139,18 @@ final class ItemCollectionsTest {
         Duration.ZERO,
         () ->
             collections(at)
-                .request(COLLECTION, CountingHandler.request(request), Cluster.TIMEOUT, answer));
+                .request(
+                    COLLECTION,
+                    CountingHandler.request(request),
+                    ItemCollections.RequestOptions.within(Cluster.TIMEOUT),
+                    answer));
     return answer;
   }
 
   /** Each question is numbered once, although leaders die while many are under way. */
   @Test
   void handlerAppliesEachRequestOnceDespiteLeaderCrashes() {
-    cluster.assembled =
-        node ->
-            node.collections()
-                .register(CountingHandler.KIND, new CountingHandler(node.collections()));
+    cluster.assembled = node -> CountingHandler.register(node.collections());
     grow(5);
     List<Cluster.Answer<Message>> answers = new ArrayList<>();
     for (int request = 0; request < 400; request++) {
@@ -180,10 +181,7 @@ final class ItemCollectionsTest {
   /** Seed 754 of the services: a task was run again that had its outcome elsewhere. */
   @Test
   void handlerOnDeposedLeaderAnswersNoRequest() {
-    cluster.assembled =
-        node ->
-            node.collections()
-                .register(CountingHandler.KIND, new CountingHandler(node.collections()));
+    cluster.assembled = node -> CountingHandler.register(node.collections());
     grow(3);
     Cluster.Answer<Message> first = ask(leader(), 7);
     assertThat(cluster.run(first::isReachable, LONG)).isTrue();
@@ -216,9 +214,7 @@ final class ItemCollectionsTest {
     List<CountingHandler> handlers = new ArrayList<>();
     distant.assembled =
         node -> {
-          CountingHandler handler = new CountingHandler(node.collections());
-          node.collections().register(CountingHandler.KIND, handler);
-          handlers.add(handler);
+          handlers.add(CountingHandler.register(node.collections()));
         };
     distant.grow(3);
     distant.settles(LONG);
@@ -245,8 +241,7 @@ final class ItemCollectionsTest {
     assertThat(change(leader(), List.of(item("a", "1")))).isEmpty();
     leader().kill();
     cluster.run(Duration.ofSeconds(20));
-    CountingHandler handler = new CountingHandler(collections(leader()));
-    collections(leader()).register(CountingHandler.KIND, handler);
+    CountingHandler handler = CountingHandler.register(collections(leader()));
     cluster.run(Duration.ofMinutes(11));
     assertThat(handler.found).containsExactly(COLLECTION);
   }
@@ -293,10 +288,8 @@ final class ItemCollectionsTest {
     ItemCollections collections = collections(leader());
     CollectionKind otherKind = new CollectionKind(8);
     Id other = otherKind.collection("collection");
-    CountingHandler first = new CountingHandler(collections);
-    CountingHandler second = new CountingHandler(collections);
-    collections.register(CountingHandler.KIND, first);
-    collections.register(otherKind, second);
+    CountingHandler first = CountingHandler.register(collections);
+    CountingHandler second = CountingHandler.register(collections, otherKind);
     change(leader(), List.of(item("a", "1")));
     collections.change(other, new Change(List.of(item("a", "2")), List.of()), decided -> {});
 
@@ -305,6 +298,7 @@ final class ItemCollectionsTest {
     assertThat(all(leader())).containsExactly(item("a", "1"));
     assertThat(first.found).containsExactly(COLLECTION);
     assertThat(second.found).containsExactly(other);
-    assertThatIllegalStateException().isThrownBy(() -> collections.register(otherKind, first));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> collections.register(otherKind, first, first));
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.protocol.Cluster;
@@ -152,7 +153,11 @@ final class SuspensionTest {
 
   private Result<Message> ask(Id collection, Message request) {
     return await(
-        done -> other().replication.collections().request(collection, request, LONG, done));
+        done ->
+            other()
+                .replication
+                .collections()
+                .request(collection, request, RequestOptions.within(LONG), done));
   }
 
   private Result<Boolean> delete() {
@@ -242,7 +247,10 @@ final class SuspensionTest {
   @Test
   void anUnansweredRequestIsRejectedWhenItsCollectionIsSuspended() {
     List<Result<Message>> results = new ArrayList<>();
-    leader.replication.collections().request(FAULTY, IGNORED, LONG, results::add);
+    leader
+        .replication
+        .collections()
+        .request(FAULTY, IGNORED, RequestOptions.within(LONG), results::add);
     failIn(Path.REQUEST);
     ask(FAULTY, STORE);
     assertThat(failure(results.get(0)).message()).contains("is suspended");

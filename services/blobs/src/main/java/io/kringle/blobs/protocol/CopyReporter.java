@@ -396,8 +396,8 @@ final class CopyReporter implements Heartbeats.Listener {
 
   /** On a disk that also has the store, caches give way by this much earlier than blobs. */
   private long bytesForCaches() {
-    return node.services().space() instanceof StorageSpace.Disk
-        ? StorageSpace.compactionBytes(node.services().storedBytes())
+    return node.services().storage().space() instanceof StorageSpace.Disk
+        ? StorageSpace.compactionBytes(node.services().storage().storedBytes())
         : 0;
   }
 

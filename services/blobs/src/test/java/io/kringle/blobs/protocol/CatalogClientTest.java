@@ -10,6 +10,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LocalStorage;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
@@ -57,7 +58,9 @@ class CatalogClientTest {
               if (method.getName().equals("request")) {
                 ((Consumer<Result<Message>>) arguments[3]).accept(Result.ok(found));
               }
-              return null;
+              return method.getName().equals("storage")
+                  ? proxy(LocalStorage.class, (storage, any, none) -> null)
+                  : null;
             });
     World world =
         proxy(

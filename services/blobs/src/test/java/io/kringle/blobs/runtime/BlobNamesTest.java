@@ -8,6 +8,7 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.MoveName;
 import io.kringle.blobs.messages.Shards;
 import io.kringle.node.NodeStack;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,11 @@ class BlobNamesTest extends BlobRing {
                     ((NodeStack) stack)
                         .services()
                         .collections()
-                        .request(Shards.collection(Shards.of(NAME)), move, LIMIT, done)));
+                        .request(
+                            Shards.collection(Shards.of(NAME)),
+                            move,
+                            RequestOptions.within(LIMIT),
+                            done)));
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.kringle.common.Bytes;
 import io.kringle.node.NodeStack;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Message;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -99,7 +100,11 @@ class DelayedDuplicatesTest extends BlobRing {
                 ((NodeStack) stack)
                     .services()
                     .collections()
-                    .command(Shards.collection(Shards.of(blob)), id, request, LIMIT, done));
+                    .request(
+                        Shards.collection(Shards.of(blob)),
+                        request,
+                        RequestOptions.command(id, LIMIT),
+                        done));
   }
 
   private CallQueue calls() {

@@ -4,7 +4,7 @@ import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheMessage.Capacity;
 import io.kringle.caches.messages.CacheMessage.CapacityRequest;
 import io.kringle.common.BoundedMap;
-import io.kringle.replication.Placement;
+import io.kringle.replication.LocalStorage.Placement;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
@@ -61,7 +61,7 @@ final class Capacities {
 
   /** Returns the capacity of this node as a whole. */
   Capacity total() {
-    return of(config, host.space(), storedBytes, 1);
+    return of(config, host.storage().space(), storedBytes, 1);
   }
 
   /** Returns the capacity of this node for each of its shards, and frees space if necessary. */
@@ -70,10 +70,10 @@ final class Capacities {
     for (Placement placement : host.placements()) {
       shards += CacheLayout.SHARDS.stream().filter(placement.arc()::contains).count();
     }
-    storedBytes = host.storedBytes();
-    Capacity capacity = of(config, host.space(), storedBytes, Math.max(1, shards));
+    storedBytes = host.storage().storedBytes();
+    Capacity capacity = of(config, host.storage().space(), storedBytes, Math.max(1, shards));
     if (capacity.growthBytes() <= 0) {
-      host.reclaimSpace();
+      host.storage().reclaimSpace();
     }
     return capacity;
   }

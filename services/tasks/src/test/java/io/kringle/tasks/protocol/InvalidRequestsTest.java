@@ -10,6 +10,7 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.QueueItem;
@@ -72,7 +73,10 @@ class InvalidRequestsTest {
         node.call(
             done ->
                 node.mine.request(
-                    Partitions.collection(Cluster.QUEUE, 0), request, QueueFixture.LONG, done));
+                    Partitions.collection(Cluster.QUEUE, 0),
+                    request,
+                    RequestOptions.within(QueueFixture.LONG),
+                    done));
     cluster.run(answer::isThere, QueueFixture.LONG);
     assertThat(answer.result())
         .isInstanceOfSatisfying(

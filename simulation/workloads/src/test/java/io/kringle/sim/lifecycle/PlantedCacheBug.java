@@ -6,7 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.Placement;
+import io.kringle.replication.LocalStorage.Placement;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;

@@ -11,7 +11,6 @@ import io.kringle.ring.Message;
 import io.kringle.ring.World;
 import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,14 +55,17 @@ enum PlantedLeaseBug {
 
         @Override
         public void request(
-            Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+            Id collection,
+            Message request,
+            RequestOptions options,
+            Consumer<Result<Message>> done) {
           if (request instanceof LeaseMessage.Renew) {
             newest.put(request, done);
           }
           super.request(
               collection,
               request,
-              timeout,
+              options,
               result -> {
                 done.accept(result);
                 Consumer<Result<Message>> later = newest.getOrDefault(request, done);

@@ -23,7 +23,6 @@ import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.storage.table.Change;
 import io.kringle.workloads.SeedSearch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -123,11 +122,11 @@ class SagasRunTest {
 
     @Override
     public void request(
-        Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+        Id collection, Message request, RequestOptions options, Consumer<Result<Message>> done) {
       super.request(
           collection,
           request,
-          timeout,
+          options,
           result -> {
             if (request instanceof SagaMessage.BeginAction begin
                 && result instanceof Result.Ok<Message> ok
@@ -136,7 +135,7 @@ class SagasRunTest {
               super.request(
                   collection,
                   new SagaMessage.ActionSucceeded(begin.ticket(), Optional.empty()),
-                  timeout,
+                  options,
                   done);
             } else {
               done.accept(result);
