@@ -19,10 +19,30 @@ public interface Async<T> {
     return done -> done.accept(Result.ok(value));
   }
 
-  /** Returns an operation that runs one for each input, and has their results in the same order. */
+  /**
+   * Returns an operation that runs one for each input, a few at a time, and has their results in the
+   * same order. The first failure ends it at once, and no further operation starts.
+   */
   static <T, R> Async<List<R>> all(
       List<T> inputs, int concurrency, Function<T, Async<R>> operation) {
-    return done -> new FanOut<>(inputs, concurrency, operation, done).proceed();
+    return done -> {
+      Window window = new Window(concurrency);
+      Consumer<Result<List<R>>> finish =
+          result -> {
+            if (window.close()) {
+              done.accept(result);
+            }
+          };
+      Callbacks.<T, R>gather(
+          inputs,
+          (input, collect) ->
+              window.submit(
+                  release ->
+                      operation
+                          .apply(input)
+                          .start(result -> result.proceed(finish, collect.andThen(any -> release.run())))),
+          values -> finish.accept(Result.ok(values)));
+    };
   }
 
   /** Transforms the value. */

@@ -7,7 +7,7 @@ import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteContext;
-import io.kringle.http.route.Turns;
+import io.kringle.http.route.ReadWindow;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;
@@ -39,7 +39,7 @@ final class HttpGateway implements RequestHandler {
   private static final int CONCURRENT_PAGES = 4;
 
   /** Separate for each route, since a listing may wait for a part of the ring that is down. */
-  private final Map<String, Turns> listings = new ConcurrentHashMap<>();
+  private final Map<String, ReadWindow> listings = new ConcurrentHashMap<>();
 
   private final RouteContext context;
   private final RouteTable routes = new RouteTable(RouteTable.ROUTES);
@@ -92,8 +92,8 @@ final class HttpGateway implements RequestHandler {
             BrowserRules.checkStream(head);
           }
           return isListing(route)
-              ? admitted.inTurn(
-                  listings.computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES)),
+              ? admitted.inWindow(
+                  listings.computeIfAbsent(route.id(), id -> new ReadWindow(CONCURRENT_PAGES)),
                   1,
                   () -> route.handler().apply(admitted))
               : admitted.whileConnected(() -> call(route, admitted));

@@ -2,18 +2,18 @@ package io.kringle.store.http;
 
 import io.kringle.common.HeapShares;
 import io.kringle.http.route.Request;
-import io.kringle.http.route.Turns;
+import io.kringle.http.route.ReadWindow;
 import io.kringle.http.server.Response;
 import io.kringle.replication.Records;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Bounds the memory of a node's batches and transactions that read values. They take turns, each
+ * Bounds the memory of a node's batches and transactions that read values. They share a window, each
  * weighted by the most that it may read.
  */
 final class BulkReads {
-  private final Turns turns = new Turns(HeapShares.HTTP_BULK_READS.bytes());
+  private final ReadWindow window = new ReadWindow(HeapShares.HTTP_BULK_READS.bytes());
 
   private BulkReads() {}
 
@@ -25,7 +25,7 @@ final class BulkReads {
     }
     long bytes =
         Math.min(Records.MAX_BATCH_BYTES, reads * request.context().settings().maxValueBytes());
-    Turns turns = request.context().frontend().shared(BulkReads.class, BulkReads::new).turns;
-    return request.inTurn(turns, bytes, handler);
+    ReadWindow window = request.context().frontend().shared(BulkReads.class, BulkReads::new).window;
+    return request.inWindow(window, bytes, handler);
   }
 }

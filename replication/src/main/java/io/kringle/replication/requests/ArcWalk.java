@@ -1,5 +1,6 @@
 package io.kringle.replication.requests;
 
+import io.kringle.common.Window;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
@@ -20,8 +21,7 @@ import java.util.function.Function;
  * <p>A failure ends the walk of its range only, and is reported once all other visits have ended.
  * So nothing that the caller does next can overtake a visit.
  *
- * <p>Invariant: unless a visit has failed, each id of the ranges is in exactly one place: in {@code
- * due}, in a running visit, or in {@code visited}.
+ * <p>Invariant: unless a visit has failed, each id of the ranges is in exactly one place: in a visit that waits or runs, or in {@code visited}.
  *
  * @param <T> what a visit yields
  */
@@ -36,10 +36,10 @@ public final class ArcWalk<T> {
   private final Function<Id, Optional<Arc>> knownArcs;
   private final Visitor<T> visitor;
   private final Consumer<Result<List<Piece<T>>>> done;
-  private final Deque<Arc> due = new ArrayDeque<>();
+  private final Window visits = new Window(MAX_CONCURRENCY);
   private final Map<Id, Piece<T>> visited = new TreeMap<>();
   private Optional<Failure> failure = Optional.empty();
-  private int running;
+  
 
   /** A value for a range of ids. */
   public record Piece<T>(Arc range, T value) {}
@@ -92,18 +92,26 @@ public final class ArcWalk<T> {
   }
 
   void begin(List<Arc> ranges) {
-    due.addAll(ranges);
-    proceed();
+    ranges.forEach(this::submit);
+    finishIfIdle();
   }
 
-  private void proceed() {
-    while (running < MAX_CONCURRENCY && !due.isEmpty()) {
-      Arc range = due.remove();
-      Arc rest = knownArcs.apply(range.from()).map(arc -> cut(range, arc)).orElse(range);
-      running++;
-      visitor.visit(rest, result -> onVisited(rest, result));
-    }
-    if (running == 0) {
+  private void submit(Arc range) {
+    visits.submit(
+        release -> {
+          Arc rest = knownArcs.apply(range.from()).map(arc -> cut(range, arc)).orElse(range);
+          visitor.visit(
+              rest,
+              result -> {
+                onVisited(rest, result);
+                release.run();
+                finishIfIdle();
+              });
+        });
+  }
+
+  private void finishIfIdle() {
+    if (visits.isIdle()) {
       done.accept(
           failure.isPresent()
               ? Result.failed(failure.get())
@@ -115,18 +123,17 @@ public final class ArcWalk<T> {
   private Arc cut(Arc range, Arc arc) {
     Arc first = firstPiece(range, arc);
     if (!first.equals(range)) {
-      due.add(new Arc(first.to(), range.to()));
+      submit(new Arc(first.to(), range.to()));
     }
     return first;
   }
 
   private void onVisited(Arc rest, Result<Piece<T>> result) {
-    running--;
+    
     if (result instanceof Result.Ok<Piece<T>> ok && ok.value().range().contains(rest.from())) {
       visited.put(rest.from(), new Piece<>(cut(rest, ok.value().range()), ok.value().value()));
     } else if (failure.isEmpty()) {
       failure = Optional.of(result.fold(elsewhere -> MOVED, cause -> cause));
     }
-    proceed();
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Window;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -35,8 +36,8 @@ final class Deliveries {
   private final World world;
   private final Set<Delivery<?>> pending = new LinkedHashSet<>();
 
-  /** Invariant: a collection has a lane if and only if one of its requests is pending. */
-  private final Map<Id, Target> lanes = new HashMap<>();
+  /** Invariant: a collection has a window if and only if one of its requests is pending. */
+  private final Map<Id, Window> windows = new HashMap<>();
 
   private final List<Runnable> idleListeners = new ArrayList<>();
 
@@ -52,11 +53,6 @@ final class Deliveries {
   /** Equal requests are distinct deliveries, because each has a sender of its own. */
   private record Delivery<R>(
       Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {}
-
-  private static final class Target {
-    final Deque<Delivery<?>> waiting = new ArrayDeque<>();
-    int inFlight;
-  }
 
   Deliveries(World world) {
     this.world = world;
@@ -75,39 +71,29 @@ final class Deliveries {
       return;
     }
     pending.add(delivery);
-    Target lane = lanes.computeIfAbsent(collection, none -> new Target());
-    lane.waiting.add(delivery);
-    advance(collection, lane);
+    submit(delivery);
   }
 
-  private void advance(Id collection, Target lane) {
-    while (lane.inFlight < WINDOW && !lane.waiting.isEmpty()) {
-      lane.inFlight++;
-      send(lane, lane.waiting.remove());
-    }
-    if (lane.inFlight == 0) {
-      lanes.remove(collection);
-    }
+  private <R> void submit(Delivery<R> delivery) {
+    windows
+        .computeIfAbsent(delivery.collection(), none -> new Window(WINDOW))
+        .submit(release -> delivery.sender().send(ATTEMPT_TIMEOUT, result -> onResult(delivery, result, release)));
   }
 
-  private <R> void send(Target lane, Delivery<R> delivery) {
-    delivery.sender().send(ATTEMPT_TIMEOUT, result -> onResult(lane, delivery, result));
-  }
-
-  private <R> void onResult(Target lane, Delivery<R> delivery, Result<R> result) {
+  private <R> void onResult(Delivery<R> delivery, Result<R> result, Runnable release) {
     if (result instanceof Result.Failed<R> failed && Rejections.mayPass(failed.failure())) {
       world.after(
           RETRY_DELAY,
           () -> {
-            lane.inFlight--;
-            lane.waiting.add(delivery);
-            advance(delivery.collection(), lane);
+            submit(delivery);
+            release.run();
           });
       return;
     }
+
     pending.remove(delivery);
-    lane.inFlight--;
-    advance(delivery.collection(), lane);
+    release.run();
+    windows.computeIfPresent(delivery.collection(), (id, window) -> window.isIdle() ? null : window);
     delivery.done().accept(result);
     while (pending.isEmpty() && !idleListeners.isEmpty()) {
       idleListeners.remove(0).run();

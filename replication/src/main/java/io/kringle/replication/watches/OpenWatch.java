@@ -1,5 +1,7 @@
 package io.kringle.replication.watches;
 
+import io.kringle.replication.requests.ArcWalk;
+import io.kringle.common.Window;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -32,7 +34,7 @@ import java.util.function.Predicate;
  *
  * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
  * long as the {@link HintTree} reports on it, and is otherwise polled all the time; in a large
- * ring, in turn with the other such ranges ({@link PollQueue}).
+ * ring, in turn with the other such ranges.
  *
  * <p>Invariants: each range rests, has one poll in flight, waits for its next, is parked, or waits
  * for memory; at most {@value #MAX_BATCHES} replies wait for the listener.
@@ -42,8 +44,12 @@ final class OpenWatch implements Watch {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
-  /** The number of places at which a new watch polls at the same time. */
-  private static final int MAX_SECTORS = 32;
+  /**
+   * Limits the polls of ranges without a hint: those that the tree has not reported on, that have
+   * fallen behind its reports, or whose last poll has failed. An overloaded ring causes all three on
+   * every arc, and would never recover if each node then polled each arc at once.
+   */
+  private static final int MAX_UNHINTED_POLLS = 8;
 
   /** Longer than the tree needs to replace a node, or all watchers would poll all leaders then. */
   private static final Duration MAX_UNREPORTED = Duration.ofSeconds(15);
@@ -59,7 +65,7 @@ final class OpenWatch implements Watch {
   private final Consumer<OpenWatch> whenAdmitted;
   private final Consumer<OpenWatch> whenClosed;
   private final WatchRanges ranges;
-  private final PollQueue queue = new PollQueue(this::poll);
+  private final Window unhinted = new Window(MAX_UNHINTED_POLLS);
 
   /** The replies that wait for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
@@ -113,7 +119,7 @@ final class OpenWatch implements Watch {
     Id id = Id.ofKey(what.text());
     List<Arc> parts =
         what.isPrefix()
-            ? node.ring.leafSet().sectors(MAX_SECTORS)
+            ? ArcWalk.sectors(client)
             : List.of(new Arc(id, id.next()));
     this.ranges = new WatchRanges(parts, what.fromNow());
   }
@@ -168,7 +174,7 @@ final class OpenWatch implements Watch {
 
   private void pollUnconfirmed() {
     if (!isSurveying) {
-      ranges.unconfirmed().stream().limit(MAX_SECTORS).toList().forEach(this::wake);
+      ranges.unconfirmed().stream().limit(ArcWalk.MAX_CONCURRENCY).toList().forEach(this::wake);
     }
   }
 
@@ -264,14 +270,14 @@ final class OpenWatch implements Watch {
   private void pollInTurn(WatchRange range) {
     if (awaitsReport && isRingLarge()) {
       range.isPolling = true;
-      queue.add(range);
+      unhinted.submitIfAbsent(range, release -> poll(range, 0, release));
     } else {
       poll(range);
     }
   }
 
   private void wake(WatchRange range) {
-    if (queue.remove(range) || !range.isPolling) {
+    if (unhinted.withdraw(range) || !range.isPolling) {
       poll(range);
     }
   }
@@ -286,10 +292,10 @@ final class OpenWatch implements Watch {
   }
 
   private void poll(WatchRange range) {
-    poll(range, 0);
+    poll(range, 0, () -> {});
   }
 
-  private void poll(WatchRange range, long reserved) {
+  private void poll(WatchRange range, long reserved, Runnable ended) {
     if (!isClosed) {
       if (!node.self().isClient()) {
         admit();
@@ -302,12 +308,12 @@ final class OpenWatch implements Watch {
           request,
           node.deadline(TIMEOUT),
           () -> isClosed,
-          result -> onReply(range, sent, reserved, result));
+          result -> onReply(range, sent, reserved, ended, result));
     }
   }
 
   private void onReply(
-      WatchRange range, Sent sent, long reserved, Result<ClientMessage.Reply> result) {
+      WatchRange range, Sent sent, long reserved, Runnable ended, Result<ClientMessage.Reply> result) {
     Optional<Failure> denial = result.denial();
     denial.ifPresent(failure -> close());
     Optional<Consumer<Result<Watch>>> waiting = admission;
@@ -319,7 +325,7 @@ final class OpenWatch implements Watch {
     }
     admit();
     reservedBytes -= reserved;
-    queue.ended(range);
+    ended.run();
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
             && ok.value() instanceof WatchMessage.WatchReply reply)
         || node.world.clock() - sent.validUntil() > 0) {
@@ -361,7 +367,7 @@ final class OpenWatch implements Watch {
         bytes,
         () -> {
           reservedBytes += bytes;
-          node.world.after(Duration.ZERO, () -> poll(range, bytes));
+          node.world.after(Duration.ZERO, () -> poll(range, bytes, () -> {}));
         });
   }
 

@@ -107,7 +107,7 @@ public record Request(
 
   /**
    * Runs an operation unless the client has disconnected, and cancels the call of the Java API that
-   * it waits for if the client disconnects later. The gateway, {@link #read} and {@link #inTurn} do
+   * it waits for if the client disconnects later. The gateway, {@link #read} and {@link #inWindow} do
    * this for each handler; a handler needs it only after another wait of its own.
    *
    * @return the result, which still is the true outcome: a client that has only half-closed its
@@ -130,10 +130,10 @@ public record Request(
     return result;
   }
 
-  /** Calls a handler in its turn; see {@link Turns#run}. */
-  public CompletionStage<Response> inTurn(
-      Turns turns, long weight, Supplier<CompletionStage<Response>> handler) {
-    return turns.run(caller, weight, thread, () -> whileConnected(handler));
+  /** Calls a handler once the window has room for it; see {@link ReadWindow#run}. */
+  public CompletionStage<Response> inWindow(
+      ReadWindow window, long weight, Supplier<CompletionStage<Response>> handler) {
+    return window.run(caller, weight, thread, () -> whileConnected(handler));
   }
 
   /**
@@ -159,12 +159,12 @@ public record Request(
 
   /** Calls a handler that reads one stored value, once there is memory for the largest value. */
   public CompletionStage<Response> readingValue(Supplier<CompletionStage<Response>> handler) {
-    Turns turns = context.frontend().shared(ValueReads.class, ValueReads::new).turns;
-    return inTurn(turns, context.settings().maxValueBytes(), handler);
+    ReadWindow window = context.frontend().shared(ValueReads.class, ValueReads::new).window;
+    return inWindow(window, context.settings().maxValueBytes(), handler);
   }
 
   private static final class ValueReads {
-    final Turns turns =
-        new Turns(HeapShares.HTTP_VALUE_READS.bytes(), Optional.of(Duration.ofSeconds(1)));
+    final ReadWindow window =
+        new ReadWindow(HeapShares.HTTP_VALUE_READS.bytes(), Optional.of(Duration.ofSeconds(1)));
   }
 }

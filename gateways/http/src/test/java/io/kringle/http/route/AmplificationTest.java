@@ -39,11 +39,11 @@ class AmplificationTest {
 
   @Test
   void largeReadsBeginAsEarlierOnesEnd() {
-    Turns turns = new Turns(4);
+    ReadWindow window = new ReadWindow(4);
     List<CompletableFuture<Response>> begun = new ArrayList<>();
     for (long weight : new long[] {2, 2, 9, 1}) {
       var unused =
-          turns.run(
+          window.run(
               Grant.OPEN,
               weight,
               Runnable::run,
@@ -64,11 +64,11 @@ class AmplificationTest {
 
   @Test
   void aReadThatHangsLosesItsTurn() {
-    Turns turns = new Turns(1, Optional.of(Duration.ZERO));
-    var unused = turns.run(Grant.OPEN, 1, Runnable::run, CompletableFuture::new);
+    ReadWindow window = new ReadWindow(1, Optional.of(Duration.ZERO));
+    var unused = window.run(Grant.OPEN, 1, Runnable::run, CompletableFuture::new);
 
     Response next =
-        turns
+        window
             .run(
                 Grant.OPEN,
                 1,

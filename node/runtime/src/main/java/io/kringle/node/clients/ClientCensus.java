@@ -1,5 +1,6 @@
 package io.kringle.node.clients;
 
+import io.kringle.common.Window;
 import io.kringle.ClientList;
 import io.kringle.KringleMembers;
 import io.kringle.RingClient;
@@ -34,14 +35,14 @@ final class ClientCensus {
 
   private final Routing routing;
   private final Consumer<ClientList> done;
-  private final Queue<Query> waiting = new ArrayDeque<>();
+  private final Window queries = new Window(CONCURRENCY);
   private final Map<Id, RingClient> found = new LinkedHashMap<>();
   private Timer deadline = Timer.NONE;
-  private int inFlight;
+  
   private boolean isPartial;
-  private boolean isFinished;
+  
 
-  private record Query(Id member, Optional<Id> after) {}
+  
 
   /** Creates a census; {@code isPartial} says whether members are known to be missing. */
   ClientCensus(Routing routing, boolean isPartial, Consumer<ClientList> done) {
@@ -52,38 +53,41 @@ final class ClientCensus {
 
   void start(Scheduler timers, List<Id> members, Duration timeout) {
     deadline = timers.after(timeout, () -> finish(true));
-    members.forEach(member -> waiting.add(new Query(member, Optional.empty())));
-    proceed();
+    members.forEach(member -> ask(member, Optional.empty()));
+    finishIfIdle();
   }
 
-  private void proceed() {
-    while (!isFinished && inFlight < CONCURRENCY && !waiting.isEmpty()) {
-      Query query = waiting.remove();
-      inFlight++;
-      routing.ask(
-          query.member(),
-          new ListClients(query.after()),
-          TIMEOUT,
-          reply -> answered(query.member(), reply));
-    }
-    if (inFlight == 0) {
+  private void ask(Id member, Optional<Id> after) {
+    queries.submit(
+        release ->
+            routing.ask(
+                member,
+                new ListClients(after),
+                TIMEOUT,
+                reply -> {
+                  answered(member, reply);
+                  release.run();
+                  finishIfIdle();
+                }));
+  }
+
+  private void finishIfIdle() {
+    if (queries.isIdle()) {
       finish(isPartial);
     }
   }
 
   private void answered(Id member, Result<Message> reply) {
-    inFlight--;
     if (reply instanceof Result.Ok<Message> ok && ok.value() instanceof ClientPage page) {
       isPartial |= page.isPartial();
       page.clients().forEach(this::add);
       if (page.clients().size() == ClientListMessage.MAX_ITEMS) {
         Id last = page.clients().get(ClientListMessage.MAX_ITEMS - 1).id();
-        waiting.add(new Query(member, Optional.of(last)));
+        ask(member, Optional.of(last));
       }
     } else {
       isPartial = true;
     }
-    proceed();
   }
 
   private void add(VerifiedClient client) {
@@ -95,8 +99,7 @@ final class ClientCensus {
   }
 
   private void finish(boolean partial) {
-    if (!isFinished) {
-      isFinished = true;
+    if (queries.close()) {
       deadline.cancel();
       done.accept(new ClientList(List.copyOf(found.values()), partial));
     }

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.support;
 
+import io.kringle.common.Window;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -41,10 +42,10 @@ public final class MessageChunks {
 
   private final Ledgers ledgers;
   private final Duration timeout;
-  private final Queue<ReadKey> waiting = new ArrayDeque<>();
+  private final Window reads = new Window(MAX_CONCURRENT_READS);
   private final Map<ReadKey, List<Consumer<Result<Optional<Bytes>>>>> readers = new HashMap<>();
   private int publishing;
-  private int reading;
+  
 
   private record ReadKey(LedgerName ledger, ChunkManifest manifest) {}
 
@@ -123,18 +124,17 @@ public final class MessageChunks {
   }
 
   private void read(ReadKey key, Consumer<Result<Optional<Bytes>>> done) {
-    if (!readers.containsKey(key)) {
-      waiting.add(key);
-    }
+    boolean isFirst = !readers.containsKey(key);
     readers.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
-    next();
-  }
-
-  private void next() {
-    while (reading < MAX_CONCURRENT_READS && !waiting.isEmpty()) {
-      reading++;
-      ReadKey key = waiting.remove();
-      readChunks(key, new byte[key.manifest().size()], 0).start(whole -> end(key, whole));
+    if (isFirst) {
+      reads.submit(
+          release ->
+              readChunks(key, new byte[key.manifest().size()], 0)
+                  .start(
+                      whole -> {
+                        Objects.requireNonNull(readers.remove(key)).forEach(reader -> reader.accept(whole));
+                        release.run();
+                      }));
     }
   }
 
@@ -164,15 +164,8 @@ public final class MessageChunks {
         });
   }
 
-  private void end(ReadKey key, Result<Optional<Bytes>> result) {
-    reading--;
-    Objects.requireNonNull(readers.remove(key)).forEach(reader -> reader.accept(result));
-    next();
-  }
-
   public void checkInvariants() {
-    boolean fits = publishing <= MAX_CONCURRENT_WRITES && reading <= MAX_CONCURRENT_READS;
-    Invariant.holds(fits, "too many large messages are in transit", publishing, reading);
-    Invariant.holds(waiting.size() <= readers.size(), "a read waits without a reader");
+    Invariant.holds(publishing <= MAX_CONCURRENT_WRITES, "too many large messages are being published", publishing);
+    Invariant.holds(reads.isIdle() == readers.isEmpty(), "reads and their readers disagree");
   }
 }

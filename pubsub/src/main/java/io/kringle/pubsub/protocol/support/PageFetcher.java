@@ -1,5 +1,7 @@
 package io.kringle.pubsub.protocol.support;
 
+import java.util.Objects;
+import io.kringle.common.Window;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
@@ -25,7 +27,7 @@ public final class PageFetcher {
   private final Ledgers ledgers;
   private final Duration timeout;
   private final Map<PageKey, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
-  private int inFlight;
+  private final Window reads = new Window(MAX_IN_FLIGHT);
   private long kept;
 
   private record PageKey(LedgerName ledger, long after) {}
@@ -37,25 +39,21 @@ public final class PageFetcher {
 
   /** Reads the page after a sequence number; {@code done} runs in a later step. */
   public void read(LedgerName ledger, long after, Consumer<Result<Ledgers.Page>> done) {
-    waiting.computeIfAbsent(new PageKey(ledger, after), key -> new ArrayList<>()).add(done);
-    next();
+    PageKey key = new PageKey(ledger, after);
+    waiting.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
+    reads.submitIfAbsent(key, release -> start(key, release));
   }
 
-  private void next() {
-    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
-      var first = waiting.entrySet().iterator().next();
-      PageKey key = first.getKey();
-      List<Consumer<Result<Ledgers.Page>>> readers = first.getValue();
-      waiting.remove(key);
-      inFlight++;
-      ledgers.read(key.ledger(), key.after(), timeout, page -> onPage(page, readers));
-    }
-  }
-
-  private void onPage(Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers) {
-    inFlight--;
-    readers.forEach(reader -> reader.accept(page));
-    next();
+  private void start(PageKey key, Runnable release) {
+    List<Consumer<Result<Ledgers.Page>>> readers = Objects.requireNonNull(waiting.remove(key));
+    ledgers.read(
+        key.ledger(),
+        key.after(),
+        timeout,
+        page -> {
+          readers.forEach(reader -> reader.accept(page));
+          release.run();
+        });
   }
 
   /** Reserves buffer space for a page if available. The caller must {@link #release} it. */
@@ -70,7 +68,7 @@ public final class PageFetcher {
   }
 
   public void checkInvariants() {
-    boolean fits = kept >= 0 && kept <= MAX_BUFFERED_BYTES && inFlight <= MAX_IN_FLIGHT;
-    Invariant.holds(fits, "the reads of stored messages are out of bounds", kept, inFlight);
+    boolean fits = kept >= 0 && kept <= MAX_BUFFERED_BYTES ;
+    Invariant.holds(fits, "the buffered pages of stored messages are out of bounds", kept);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Window;
 import io.kringle.replication.Ledgers;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -15,9 +16,9 @@ final class RootLoader {
   private static final int MAX_LOADS = 32;
 
   private final Ledgers ledgers;
-  private final Set<TopicNode> queued = new LinkedHashSet<>();
+  private final Window loads = new Window(MAX_LOADS);
   private final Set<TopicNode> loading = new LinkedHashSet<>();
-  private boolean isStarting;
+  
 
   RootLoader(Ledgers ledgers) {
     this.ledgers = ledgers;
@@ -26,40 +27,29 @@ final class RootLoader {
   /** Lets a topic become the root, which is usually within this call. */
   void add(TopicNode topic) {
     if (!loading.contains(topic)) {
-      queued.add(topic);
-      startLoads();
+      loads.submitIfAbsent(topic, release -> load(topic, release));
     }
   }
 
   void remove(TopicNode topic) {
-    queued.remove(topic);
+    loads.withdraw(topic);
     loading.remove(topic);
   }
 
-  private void startLoads() {
-    if (isStarting) {
-      return;
-    }
-    isStarting = true;
-    try {
-      while (!queued.isEmpty() && loading.size() < MAX_LOADS) {
-        TopicNode next = queued.iterator().next();
-        queued.remove(next);
-        loading.add(next);
-        if (!ledgers.prefetchLocal(next.key(), next.readFrom(), () -> loaded(next))) {
-          // The topic's next tick tries again.
-          loading.remove(next);
-        }
-      }
-    } finally {
-      isStarting = false;
-    }
-  }
+  private void load(TopicNode topic, Runnable release) {
+    Runnable loaded =
+        () -> {
+          if (loading.remove(topic) && topic.catchUpIfLeading()) {
+            add(topic);
+          }
+          release.run();
+        };
 
-  private void loaded(TopicNode topic) {
-    if (loading.remove(topic) && topic.catchUpIfLeading()) {
-      queued.add(topic);
+    loading.add(topic);
+    if (!ledgers.prefetchLocal(topic.key(), topic.readFrom(), loaded)) {
+      // The topic's next tick tries again.
+      loading.remove(topic);
+      release.run();
     }
-    startLoads();
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.common.Window;
 import io.kringle.Finding;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
@@ -50,7 +51,7 @@ final class CopyReporter implements Heartbeats.Listener {
   /** A report gives up its slot after this time, so that an unavailable arc blocks no other. */
   private static final Duration SLOT_TIME = Duration.ofMillis(250);
 
-  private final Slots reports = new Slots(MAX_REPORTS);
+  private final Window reports = new Window(MAX_REPORTS);
   private final LayerContext node;
   private final NodeStates nodes;
   private final Heartbeats heartbeats;

@@ -1,5 +1,6 @@
 package io.kringle.blobs.protocol;
 
+import io.kringle.common.Window;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
@@ -41,12 +42,12 @@ final class Duties {
    * @param syncs for complete copies, of which a restart has thousands. A sync may hash the copy
    * @param pins for the downloads that complete pinned copies
    */
-  record Limits(Slots repairs, Slots syncs, Slots pins, CopyShares shares) {
+  record Limits(Window repairs, Window syncs, Window pins, CopyShares shares) {
     private static final int CONCURRENCY = 4;
 
     static Limits create(CopyShares shares) {
       return new Limits(
-          new Slots(CONCURRENCY), new Slots(CONCURRENCY), new Slots(CONCURRENCY), shares);
+          new Window(CONCURRENCY), new Window(CONCURRENCY), new Window(CONCURRENCY), shares);
     }
   }
 

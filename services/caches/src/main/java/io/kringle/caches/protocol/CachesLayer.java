@@ -41,14 +41,14 @@ public final class CachesLayer implements Layer {
   private final ServiceHost host;
   private final CacheServer server;
   private final ServiceClient client;
-  private final WriteWindow writes;
+  private final ValueSender writes;
   private final Loads loads;
 
   public CachesLayer(ServiceHost host, CachesConfig config) {
     this.host = host;
     server = new CacheServer(host, config);
     client = server.client();
-    writes = new WriteWindow(host.world(), client);
+    writes = new ValueSender(host.world(), client);
     loads = new Loads(host.world(), client, writes);
   }
 

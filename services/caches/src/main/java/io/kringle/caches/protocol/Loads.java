@@ -45,7 +45,7 @@ public final class Loads {
 
   private final World world;
   private final ServiceClient client;
-  private final WriteWindow writes;
+  private final ValueSender writes;
   private final Map<CacheKey, Flight> flights = new HashMap<>();
   private OptionalLong session = OptionalLong.empty();
   long started;
@@ -78,7 +78,7 @@ public final class Loads {
     record Own(Optional<Outcome> outcome) implements Loaded {}
   }
 
-  Loads(World world, ServiceClient client, WriteWindow writes) {
+  Loads(World world, ServiceClient client, ValueSender writes) {
     this.world = world;
     this.client = client;
     this.writes = writes;

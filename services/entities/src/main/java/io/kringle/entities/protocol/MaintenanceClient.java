@@ -49,7 +49,7 @@ public final class MaintenanceClient {
 
   /** Purges the entities of a type, from the first page on, and counts them. */
   public void purgeType(ListEntities first, Consumer<Result<Long>> done) {
-    new TypePurge(this, first.type(), done).list(first.from());
+    new TypePurge(this, first.type()).start(first.from(), done);
   }
 
   /** Any member can list; the prefix only picks one. */

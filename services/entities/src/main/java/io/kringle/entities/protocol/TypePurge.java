@@ -1,5 +1,6 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
@@ -18,61 +19,44 @@ final class TypePurge {
 
   private final MaintenanceClient client;
   private final String type;
-  private final Consumer<Result<Long>> done;
-  private final Deque<EntityId> waiting = new ArrayDeque<>();
-  private Optional<String> next = Optional.empty();
   private int inFlight;
   private long purged;
-  private boolean hasEnded;
 
-  TypePurge(MaintenanceClient client, String type, Consumer<Result<Long>> done) {
+  TypePurge(MaintenanceClient client, String type) {
     this.client = client;
     this.type = type;
-    this.done = done;
   }
 
-  void list(String from) {
-    inFlight++;
-    client.list(new ListEntities(type, from), then(this::listed));
+  /** {@code done} receives the number of purged entities. */
+  void start(String from, Consumer<Result<Long>> done) {
+    purgeFrom(from).start(result -> done.accept(result.fold(Result::ok, this::stopped)));
   }
 
-  private void listed(Page page) {
-    waiting.addAll(page.entities());
-    next = page.next();
+  private Async<Long> purgeFrom(String from) {
+    Async<Page> listing = done -> client.list(new ListEntities(type, from), done);
+    return listing.then(
+        page ->
+            Async.all(page.entities(), CONCURRENCY, this::purge)
+                .then(all -> page.next().map(this::purgeFrom).orElse(Async.of(purged))));
   }
 
-  private void proceed() {
-    while (!hasEnded && inFlight < CONCURRENCY && !waiting.isEmpty()) {
+  private Async<Boolean> purge(EntityId entity) {
+    return done -> {
       inFlight++;
-      client.remove(new Purge(waiting.remove()), then(wasPresent -> purged += wasPresent ? 1 : 0));
-    }
-    if (!hasEnded && inFlight == 0) {
-      next.ifPresentOrElse(this::list, () -> end(Result.ok(purged)));
-    }
-  }
-
-  private <T> Consumer<Result<T>> then(Consumer<T> take) {
-    return result -> {
-      inFlight--;
-      if (result instanceof Result.Ok<T> ok) {
-        take.accept(ok.value());
-        proceed();
-      } else if (result instanceof Result.Failed<T> failed && !hasEnded) {
-        fail(failed.failure());
-      }
+      client.remove(
+          new Purge(entity),
+          result -> {
+            inFlight--;
+            purged += result.equals(Result.ok(true)) ? 1 : 0;
+            done.accept(result);
+          });
     };
   }
 
-  private void fail(Failure cause) {
+  private Result<Long> stopped(Failure cause) {
     String message = "stopped after purging " + purged + " entities; repeat it: " + cause.message();
-    end(
-        purged == 0 && inFlight == 0
-            ? Result.failed(cause)
-            : Result.failed(Failure.Kind.OUTCOME_UNKNOWN, message));
-  }
-
-  private void end(Result<Long> result) {
-    hasEnded = true;
-    done.accept(result);
+    return purged == 0 && inFlight == 0
+        ? Result.failed(cause)
+        : Result.failed(Failure.Kind.OUTCOME_UNKNOWN, message);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.caches.protocol;
 
+import io.kringle.common.Window;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage.Written;
 import io.kringle.common.Failure;
@@ -16,16 +17,15 @@ import java.util.function.Consumer;
  * Sends the values of a node in order, a few MiB at a time. A value in flight has several copies,
  * and a leader would only send the excess back. The callers bound the values that wait.
  */
-final class WriteWindow {
+final class ValueSender {
 
   private static final long MAX_BYTES = 4 << 20;
 
   private final World world;
   private final ServiceClient client;
-  private final Deque<Runnable> waiting = new ArrayDeque<>();
-  private long bytesInFlight;
+  private final Window window = new Window(MAX_BYTES);
 
-  WriteWindow(World world, ServiceClient client) {
+  ValueSender(World world, ServiceClient client) {
     this.world = world;
     this.client = client;
   }
@@ -38,31 +38,23 @@ final class WriteWindow {
       Duration timeout,
       Consumer<Result<Written>> done) {
     long deadline = world.now() + timeout.toNanos();
-    waiting.add(
-        () -> {
-          if (world.now() - deadline >= 0) {
+    window.submit(bytes, release -> {
+ if (world.now() - deadline >= 0) {
+ release.run();
             done.accept(
                 Result.failed(
                     Failure.Kind.OVERLOADED, "the ring does not take cache values fast enough"));
             return;
           }
-          bytesInFlight += bytes;
+          
           client.call(
               CacheLayout.shardOf(key),
               write,
               timeout,
               result -> {
-                bytesInFlight -= bytes;
-                proceed();
+                release.run();
                 done.accept(result);
               });
         });
-    proceed();
-  }
-
-  private void proceed() {
-    while (bytesInFlight < MAX_BYTES && !waiting.isEmpty()) {
-      waiting.remove().run();
     }
-  }
 }
