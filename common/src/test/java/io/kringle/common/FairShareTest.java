@@ -51,6 +51,20 @@ final class FairShareTest {
     assertThat(takeAll("a", 100)).isEqualTo(4);
   }
 
+  @Test
+  void anAddedAmountNeverExceedsTheLimitUnlessItIsAlone() {
+    FairShare memory = FairShare.ofStored(Long.MAX_VALUE, 100);
+
+    assertThat(memory.tryAdd("a", 500)).isTrue();
+    assertThat(memory.tryAdd("b", 1)).isFalse();
+    memory.add("a", 0, -430);
+
+    assertThat(memory.tryAdd("a", 6)).isFalse();
+    assertThat(memory.tryAdd("a", 5)).isTrue();
+    assertThat(memory.tryAdd("b", 26)).isFalse();
+    assertThat(memory.tryAdd("b", 25)).isTrue();
+  }
+
   private static int fill(FairShare stored, String user) {
     int items = 0;
     for (; stored.admits(user); items++) {

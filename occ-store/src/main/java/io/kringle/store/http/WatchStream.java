@@ -52,17 +52,10 @@ final class WatchStream {
       throw badRequest("specify either ?key=K or ?prefix=P");
     }
     StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
-    SharedLimit prefixes = request.context().frontend().shared(Prefixes.class, Prefixes::new).limit;
-    Optional<String> denial = prefix.flatMap(any -> prefixes.take(request.caller(), 1));
-    if (denial.isPresent()) {
-      slot.release();
-      throw new ProblemException(503, denial.get());
+    if (prefix.isPresent()) {
+      slot.within(request.context().frontend().shared(Prefixes.class, Prefixes::new).limit);
     }
-    Runnable release =
-        () -> {
-          slot.release();
-          prefix.ifPresent(any -> prefixes.release(request.caller(), 1));
-        };
+
     WatchStream stream = new WatchStream();
     slot.onShutdown(stream::end);
     String what = key.or(() -> prefix).orElseThrow();
@@ -76,7 +69,7 @@ final class WatchStream {
         .whenComplete(
             (opened, failure) -> {
               if (failure != null) {
-                release.run();
+                slot.release();
               }
             })
         .thenApply(
@@ -86,7 +79,7 @@ final class WatchStream {
                     new byte[0],
                     stream.events,
                     () -> {
-                      release.run();
+                      slot.release();
                       watch.close();
                       stream.end();
                     }));

@@ -1,5 +1,6 @@
 package io.kringle.replication.watches;
 
+import io.kringle.common.FairShare;
 import io.kringle.common.Timer;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
@@ -46,8 +47,9 @@ public final class WatchHub {
   private final ChangeHistory history;
   private final Reader reader;
 
-  /** The sender of each scan in progress. */
-  private final List<Id> scans = new ArrayList<>();
+  private final FairShare scans = new FairShare(MAX_SCANS, Long.MAX_VALUE);
+  private final FairShare heldKeys = new FairShare(MAX_KEYS, Long.MAX_VALUE);
+  private final FairShare heldPrefixes = new FairShare(MAX_PREFIXES, Long.MAX_VALUE);
 
   /** Ordered by deadline. */
   private final Set<Held> held = new LinkedHashSet<>();
@@ -55,7 +57,7 @@ public final class WatchHub {
   private final Set<Held> prefixes = new LinkedHashSet<>();
   private final Map<String, Set<Held>> keys = new HashMap<>();
 
-  private final Map<Share, Integer> shares = new HashMap<>();
+  
 
   /** Created by the first request of each kind: whether it is for invalidations. */
   private final Map<Boolean, RecordChanges> changes = new TreeMap<>();
@@ -71,22 +73,18 @@ public final class WatchHub {
     void read(Reads rows, ReadQueue.Read read, Consumer<ClientMessage.Reply> done);
   }
 
-  /** Identifies the requests of one sender for keys, or for prefixes. */
-  private record Share(Id sender, boolean exact) {}
-
   /** A held request, compared by identity. */
   private static final class Held {
-    final Share share;
+    final Id sender;
     final WatchMessage.WatchRequest request;
     final long until;
     final Consumer<ClientMessage.Reply> done;
 
     Held(
-        Share share,
-        WatchMessage.WatchRequest request,
+        Id sender, WatchMessage.WatchRequest request,
         long until,
         Consumer<ClientMessage.Reply> done) {
-      this.share = share;
+      this.sender = sender;
       this.request = request;
       this.until = until;
       this.done = done;
@@ -119,16 +117,15 @@ public final class WatchHub {
             || changed.reset()
             || !changed.all()
             || !changed.arcEnd().equals(request.to());
-    Share share = new Share(sender, request.exact());
-    int free =
-        request.exact()
-            ? MAX_KEYS - (held.size() - prefixes.size())
-            : MAX_PREFIXES - prefixes.size();
-    if (isNews || !request.hold() || shares.getOrDefault(share, 0) >= free) {
-      done.accept(reply);
+    if (isNews || !request.hold() || !shareOf(request).tryTake(sender, 0)) {
+done.accept(reply);
     } else {
-      hold(share, skipped(request), done);
+      hold(sender, skipped(request), done);
     }
+  }
+
+  private FairShare shareOf(WatchMessage.WatchRequest request) {
+    return request.exact() ? heldKeys : heldPrefixes;
   }
 
   /** Reads what {@link #handle} will read. */
@@ -154,13 +151,13 @@ public final class WatchHub {
     WatchMessage.WatchRequest request = skipped(asked);
     if (changesFor(request).filter(each -> each.needsScan(request)).isEmpty()) {
       done.accept(answer(request));
-    } else if (Collections.frequency(scans, sender) >= MAX_SCANS - scans.size()) {
+    } else if (!scans.tryTake(sender, 0)) {
       done.accept(new ClientMessage.Busy());
     } else {
-      scans.add(sender);
+      
       Consumer<ClientMessage.Reply> ended =
           reply -> {
-            scans.remove(sender);
+            scans.release(sender, 0);
             done.accept(reply);
           };
       new CatchUpScan(replica.node.world, request, this::readChunk, ended).take(answer(request));
@@ -200,10 +197,10 @@ public final class WatchHub {
   }
 
   private void hold(
-      Share share, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    Held waiting = new Held(share, request, replica.node.world.now() + HOLD.toNanos(), done);
+      Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    Held waiting = new Held(sender, request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
-    shares.merge(share, 1, Integer::sum);
+    
     if (request.exact()) {
       keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
     } else {
@@ -254,7 +251,7 @@ public final class WatchHub {
   /** Removes all requests before replying, as a reply may trigger the next request. */
   private void release(List<Held> some) {
     some.forEach(this::drop);
-    some.forEach(each -> respond(each.share.sender(), advanced(each.request), each.done));
+    some.forEach(each -> respond(each.sender, advanced(each.request), each.done));
   }
 
   /** Skips the changes of other keys. On a busy arc they leave the cache, which forces a scan. */
@@ -264,7 +261,7 @@ public final class WatchHub {
 
   private void drop(Held waiting) {
     held.remove(waiting);
-    shares.computeIfPresent(waiting.share, (same, count) -> count == 1 ? null : count - 1);
+    shareOf(waiting.request).release(waiting.sender, 0);
     prefixes.remove(waiting);
     keys.computeIfPresent(
         waiting.request.text(),

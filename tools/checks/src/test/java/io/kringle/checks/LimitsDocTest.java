@@ -32,8 +32,7 @@ final class LimitsDocTest {
 
   private static final Pattern DIVIDES =
       Pattern.compile(
-          "new FairShare\\(|FairShare\\.ofStored\\(|new (SharedLimit|QueueShares)\\(|int"
-              + " HELD_PER_FREE");
+          "new (FairShare|SharedLimit|QueueShares)\\(|FairShare\\.(ofStored\\(|HELD_PER_FREE)");
 
   private static final Pattern CODE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
 
@@ -53,6 +52,9 @@ final class LimitsDocTest {
           "ServiceCalls",
           "SharedLimit",
           "Submission");
+
+  /** These give each sending node a share, which the table calls that of a connection. */
+  private static final Set<String> DIVIDED_BY_SENDER = Set.of("WatchHub");
 
   /** These pace a node's own work or log, or use the words for what is no limit on load. */
   private static final Set<String> WITHOUT_A_REFUSAL =
@@ -145,7 +147,8 @@ final class LimitsDocTest {
     assertThat(divided)
         .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
     assertThat(dividing)
-        .isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
+.filteredOn(name -> !DIVIDED_BY_SENDER.contains(name))
+.isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
   }
 
   @Test

@@ -1,27 +1,19 @@
 package io.kringle.http.route;
 
+import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Limits a resource that all callers share, so that no token can take all of it. A token may hold
- * three times as much as it leaves free: three quarters if it is alone, and less as others take
- * their part. Callers of a node that requires no tokens cannot be told apart, and have no such
- * share. Thread-safe.
+ * Applies a {@link FairShare} to the tokens of HTTP requests, and explains its rejections. Callers
+ * of a node that requires no tokens have no share. Thread-safe.
  */
 public final class SharedLimit {
-  private static final int HELD_PER_FREE = 3;
-
-  private final long max;
+  private final FairShare shares;
   private final String resource;
   private final String exhausted;
-
-  /** The positive amounts that are held, by token id. Guarded by this, like their sum. */
-  private final Map<String, Long> held = new HashMap<>();
-
-  private long total;
 
   /**
    * Creates a limit.
@@ -30,7 +22,7 @@ public final class SharedLimit {
    * @param exhausted the reason to give when too little is left for anyone
    */
   public SharedLimit(long max, String resource, String exhausted) {
-    this.max = max;
+    this.shares = FairShare.ofStored(Long.MAX_VALUE, max);
     this.resource = resource;
     this.exhausted = exhausted;
   }
@@ -40,25 +32,23 @@ public final class SharedLimit {
    *
    * @return the reason why nothing was taken; empty if the caller must {@link #release} the amount
    */
-  public synchronized Optional<String> take(Grant caller, long amount) {
-    long free = max - total - amount;
-    if (free < 0 && (total > 0 || max == 0)) {
-      return Optional.of(exhausted);
+  public Optional<String> take(Grant caller, long amount) {
+    if (shares.tryAdd(user(caller), amount)) {
+      return Optional.empty();
     }
-    long before = held.getOrDefault(caller.id(), 0L);
-    if (before > 0 && before + amount > HELD_PER_FREE * free && !caller.equals(Grant.OPEN)) {
-      return Optional.of(
-          "the token '%s' has used up its share of this node's %s; retry later, or use another node"
-              .formatted(caller.name(), resource));
-    }
-    held.put(caller.id(), before + amount);
-    total += amount;
-    return Optional.empty();
+    return Optional.of(
+        shares.fits(amount) && !caller.equals(Grant.OPEN)
+            ? "the token '%s' has used up its share of this node's %s; retry later, or use another node"
+                .formatted(caller.name(), resource)
+            : exhausted);
   }
 
   /** Returns an amount that the caller has taken. */
-  public synchronized void release(Grant caller, long amount) {
-    held.computeIfPresent(caller.id(), (id, before) -> before == amount ? null : before - amount);
-    total -= amount;
+  public void release(Grant caller, long amount) {
+    shares.add(user(caller), 0, -amount);
+  }
+
+  private static String user(Grant caller) {
+    return caller.equals(Grant.OPEN) ? FairShare.ANONYMOUS : caller.id();
   }
 }

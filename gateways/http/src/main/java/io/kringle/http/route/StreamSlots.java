@@ -77,11 +77,27 @@ public final class StreamSlots {
     private final String gauge;
     private final int bytes;
     private volatile Runnable end = () -> {};
+    private volatile Optional<SharedLimit> alsoTaken = Optional.empty();
 
     private Slot(Grant caller, String gauge, int bytes) {
       this.caller = caller;
       this.gauge = gauge;
       this.bytes = bytes;
+    }
+
+    /**
+     * Also takes one unit of a narrower limit, until the slot is freed. Call it at most once.
+     *
+     * @throws ProblemException 503 if the caller gets none; the slot is then freed
+     */
+    public Slot within(SharedLimit limit) {
+      Optional<String> denial = limit.take(caller, 1);
+      if (denial.isPresent()) {
+        release();
+        throw new ProblemException(503, denial.get());
+      }
+      alsoTaken = Optional.of(limit);
+      return this;
     }
 
     /** Returns the maximum size of the queued events; a single message may exceed it. */
@@ -97,7 +113,8 @@ public final class StreamSlots {
     /** Frees the slot. Idempotent. */
     public void release() {
       if (open.remove(this)) {
-        streams.release(caller, 1);
+        alsoTaken.ifPresent(limit -> limit.release(caller, 1));
+ streams.release(caller, 1);
         takenBytes.addAndGet(-bytes);
       }
     }

@@ -1,5 +1,6 @@
 package io.kringle.http.server;
 
+import io.kringle.common.FairShare;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -22,7 +23,7 @@ final class ResponseMemory {
 
   static final int MIN_PROGRESS = 256 << 10;
 
-  private static final int HELD_PER_FREE = 3;
+  
 
   private final long max;
 
@@ -75,7 +76,7 @@ final class ResponseMemory {
       return fits;
     }
     Usage own = byToken.computeIfAbsent(token, none -> new Usage());
-    if (!own.replace(before, fits ? after : List.of(), HELD_PER_FREE * (max - all.bytes))) {
+    if (!own.replace(before, fits ? after : List.of(), FairShare.HELD_PER_FREE * (max - all.bytes))) {
       after.forEach(all::release);
       fits = false;
     }

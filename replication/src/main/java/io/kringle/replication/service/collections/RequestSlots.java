@@ -35,7 +35,7 @@ final class RequestSlots {
   /** Oldest first. */
   private final Set<Request> open = new LinkedHashSet<>();
 
-  private final Map<Id, Integer> bySender = new HashMap<>();
+  private final FairShare bySender = new FairShare(CAPACITY, CAPACITY);
   private final FairShare byToken = FairShare.ofStored(CAPACITY, Long.MAX_VALUE);
 
   RequestSlots(World world) {
@@ -64,7 +64,7 @@ final class RequestSlots {
     void answer(ClientMessage.Reply reply) {
       if (open.remove(this)) {
         byToken.add(token, -slots, 0);
-        bySender.computeIfPresent(sender, (id, held) -> held == slots ? null : held - slots);
+        bySender.release(sender, slots);
         done.accept(reply);
       }
     }
@@ -75,13 +75,12 @@ final class RequestSlots {
       Id sender, String token, Id collection, int bytes, Consumer<ClientMessage.Reply> done) {
     expire();
     int slots = 1 + bytes / SLOT_BYTES;
-    if (bySender.getOrDefault(sender, 0) + slots > CAPACITY - byToken.requests()
-        || !byToken.admits(token)) {
+    if (!byToken.admits(token) || !bySender.tryTake(sender, slots)) {
       return Optional.empty();
     }
     Request request = new Request(sender, token, collection, slots, done);
     open.add(request);
-    bySender.merge(sender, slots, Integer::sum);
+    
     byToken.add(token, slots, 0);
     return Optional.of(request);
   }

@@ -61,16 +61,7 @@ final class BlobTransfers {
 
   /** Takes a permit and a stream slot, and returns the action that frees both. */
   private static Runnable admit(Request request, SharedLimit permits) {
-    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
-    Optional<String> denial = permits.take(request.caller(), 1);
-    if (denial.isPresent()) {
-      slot.release();
-      throw new ProblemException(503, denial.get());
-    }
-    return () -> {
-      permits.release(request.caller(), 1);
-      slot.release();
-    };
+    return request.context().slots().take(request.caller(), GAUGE).within(permits)::release;
   }
 
   static CompletionStage<Response> upload(Request request) {
