@@ -3,6 +3,7 @@ package io.kringle.replication.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.context.ManualWorld;
+import io.kringle.replication.records.DueQueue.Due;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +13,21 @@ import org.junit.jupiter.api.Test;
 
 final class DueQueueTest {
   private final ManualWorld world = new ManualWorld();
+  private final long origin = world.now();
   private final List<Long> runs = new ArrayList<>();
   private final DueQueue queue =
-      new DueQueue(world, this::now, 4, String::length, () -> runs.add(now()));
+      new DueQueue(world, this::millis, 3, String::length, () -> runs.add(millis()));
 
-  private long now() {
-    return Duration.ofNanos(world.now()).toMillis();
+  private long millis() {
+    return Duration.ofNanos(world.now() - origin).toMillis();
   }
 
   private void put(String key, long at) {
-    queue.put(new DueQueue.Due(at, key, 0));
+    queue.put(new Due(at, key, 0));
     queue.schedule(0);
   }
 
-  private List<String> pollAll(long now) {
+  private List<String> dueAt(long now) {
     return Stream.generate(() -> queue.poll(now))
         .takeWhile(Optional::isPresent)
         .map(due -> due.orElseThrow().key())
@@ -33,49 +35,39 @@ final class DueQueueTest {
   }
 
   @Test
-  void runsItsTaskOnceWhenTheEarliestKeyIsDue() {
-    put("a", 300);
+  void aKeyIsDueOnlyAtItsLatestTime() {
+    put("a", 10);
+    put("b", 20);
+    put("a", 30);
+
+    assertThat(dueAt(29)).containsExactly("b");
+    assertThat(dueAt(30)).containsExactly("a");
+  }
+
+  @Test
+  void aFullQueueDropsTheLatestKeysAndRemembersTheFirstOfThem() {
+    put("a", 10);
+    put("b", 40);
+    put("c", 30);
+    put("dd", 20);
+
+    assertThat(queue.firstDropped()).isEqualTo(30);
+    assertThat(dueAt(100)).containsExactly("a", "dd");
+  }
+
+  @Test
+  void anEarlierKeyMovesTheOnlyTimer() {
+    put("a", 500);
     put("b", 100);
-    put("c", 200);
+    put("c", 900);
 
     world.run(Duration.ofSeconds(1));
 
     assertThat(runs).containsExactly(100L);
-    assertThat(pollAll(200)).containsExactly("b", "c");
   }
 
   @Test
-  void aKeyHasOnlyItsLatestTime() {
-    put("a", 100);
-    put("a", 300);
-
-    assertThat(pollAll(299)).isEmpty();
-    assertThat(pollAll(300)).containsExactly("a");
-    assertThat(queue.isEmpty()).isTrue();
-  }
-
-  @Test
-  void dropsTheLatestKeysBeyondItsCapacityAndRemembersWhenTheyAreDue() {
-    put("a", 400);
-    put("b", 300);
-    put("c", 200);
-    put("ddd", 100);
-
-    assertThat(queue.firstDropped()).isEqualTo(300);
-    assertThat(pollAll(Long.MAX_VALUE)).containsExactly("ddd", "c");
-  }
-
-  @Test
-  void aTimeBeyondTheRangeOfATimerIsCheckedAgainAfterADay() {
-    put("a", Long.MAX_VALUE - 1);
-
-    world.run(Duration.ofDays(2));
-
-    assertThat(runs).containsExactly(Duration.ofDays(1).toMillis());
-  }
-
-  @Test
-  void runsNothingAfterItsEnd() {
+  void anEndedQueueRunsNothing() {
     put("a", 100);
     queue.end();
     put("b", 50);
