@@ -20,8 +20,8 @@ public interface Async<T> {
   }
 
   /**
-   * Returns an operation that runs one for each input, a few at a time, and has their results in the
-   * same order. The first failure ends it at once, and no further operation starts.
+   * Returns an operation that runs one for each input, a few at a time, and has their results in
+   * the same order. The first failure ends it at once, and no further operation starts.
    */
   static <T, R> Async<List<R>> all(
       List<T> inputs, int concurrency, Function<T, Async<R>> operation) {
@@ -40,7 +40,9 @@ public interface Async<T> {
                   release ->
                       operation
                           .apply(input)
-                          .start(result -> result.proceed(finish, collect.andThen(any -> release.run())))),
+                          .start(
+                              result ->
+                                  result.proceed(finish, collect.andThen(any -> release.run())))),
           values -> finish.accept(Result.ok(values)));
     };
   }

@@ -2,12 +2,12 @@ package io.kringle.http;
 
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.ReadWindow;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteContext;
-import io.kringle.http.route.ReadWindow;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;

@@ -1,16 +1,16 @@
 package io.kringle.store.http;
 
 import io.kringle.common.HeapShares;
-import io.kringle.http.route.Request;
 import io.kringle.http.route.ReadWindow;
+import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.replication.Records;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Bounds the memory of a node's batches and transactions that read values. They share a window, each
- * weighted by the most that it may read.
+ * Bounds the memory of a node's batches and transactions that read values. They share a window,
+ * each weighted by the most that it may read.
  */
 final class BulkReads {
   private final ReadWindow window = new ReadWindow(HeapShares.HTTP_BULK_READS.bytes());

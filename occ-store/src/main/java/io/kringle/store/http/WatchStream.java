@@ -5,7 +5,6 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.Names;
 import io.kringle.StoreChange;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.SharedLimit;
 import io.kringle.http.route.StreamSlots;

@@ -1,12 +1,10 @@
 package io.kringle.replication.requests;
 
-import io.kringle.common.Window;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +19,8 @@ import java.util.function.Function;
  * <p>A failure ends the walk of its range only, and is reported once all other visits have ended.
  * So nothing that the caller does next can overtake a visit.
  *
- * <p>Invariant: unless a visit has failed, each id of the ranges is in exactly one place: in a visit that waits or runs, or in {@code visited}.
+ * <p>Invariant: unless a visit has failed, each id of the ranges is in exactly one place: in a
+ * visit that waits or runs, or in {@code visited}.
  *
  * @param <T> what a visit yields
  */
@@ -39,7 +38,6 @@ public final class ArcWalk<T> {
   private final Window visits = new Window(MAX_CONCURRENCY);
   private final Map<Id, Piece<T>> visited = new TreeMap<>();
   private Optional<Failure> failure = Optional.empty();
-  
 
   /** A value for a range of ids. */
   public record Piece<T>(Arc range, T value) {}
@@ -65,7 +63,13 @@ public final class ArcWalk<T> {
   /** Walks the whole circle, from as many places as the size of the ring suggests. */
   public static <T> void overRing(
       OperationClient client, Visitor<T> visitor, Consumer<Result<List<Piece<T>>>> done) {
-    new ArcWalk<>(id -> Optional.empty(), visitor, done).begin(sectors(client));
+    over(sectors(client), visitor, done);
+  }
+
+  /** Walks disjoint ranges, and visits the arcs of each one after the other. */
+  public static <T> void over(
+      List<Arc> ranges, Visitor<T> visitor, Consumer<Result<List<Piece<T>>>> done) {
+    new ArcWalk<>(id -> Optional.empty(), visitor, done).begin(ranges);
   }
 
   /**
@@ -129,7 +133,7 @@ public final class ArcWalk<T> {
   }
 
   private void onVisited(Arc rest, Result<Piece<T>> result) {
-    
+
     if (result instanceof Result.Ok<Piece<T>> ok && ok.value().range().contains(rest.from())) {
       visited.put(rest.from(), new Piece<>(cut(rest, ok.value().range()), ok.value().value()));
     } else if (failure.isEmpty()) {

@@ -1,14 +1,12 @@
 package io.kringle.replication.service;
 
-import io.kringle.common.Window;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,7 +75,11 @@ final class Deliveries {
   private <R> void submit(Delivery<R> delivery) {
     windows
         .computeIfAbsent(delivery.collection(), none -> new Window(WINDOW))
-        .submit(release -> delivery.sender().send(ATTEMPT_TIMEOUT, result -> onResult(delivery, result, release)));
+        .submit(
+            release ->
+                delivery
+                    .sender()
+                    .send(ATTEMPT_TIMEOUT, result -> onResult(delivery, result, release)));
   }
 
   private <R> void onResult(Delivery<R> delivery, Result<R> result, Runnable release) {
@@ -93,7 +95,8 @@ final class Deliveries {
 
     pending.remove(delivery);
     release.run();
-    windows.computeIfPresent(delivery.collection(), (id, window) -> window.isIdle() ? null : window);
+    windows.computeIfPresent(
+        delivery.collection(), (id, window) -> window.isIdle() ? null : window);
     delivery.done().accept(result);
     while (pending.isEmpty() && !idleListeners.isEmpty()) {
       idleListeners.remove(0).run();

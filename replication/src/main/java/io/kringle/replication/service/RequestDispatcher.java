@@ -93,7 +93,7 @@ final class RequestDispatcher<S extends ServiceState>
   }
 
   private boolean isOwn(Id collection) {
-    return definition.fixed.isEmpty() || definition.fixed.contains(collection);
+    return definition.isOwn.test(collection);
   }
 
   @Override

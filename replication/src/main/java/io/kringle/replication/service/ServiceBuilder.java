@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   BiFunction<StoredItems, Integer, Map<String, Message>> remainder =
       (items, recoveries) -> Collections.emptyMap();
   List<Id> fixed = List.of();
+  Predicate<Id> isOwn = collection -> true;
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
   Runnable afterLoadingAtOnce = () -> {};
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
@@ -219,17 +221,22 @@ public final class ServiceBuilder<S extends ServiceState> {
   }
 
   /**
-   * Limits the service to some collections. Requests to others are {@code INVALID}.
+   * Limits the service to some shards. Requests to other collections are {@code INVALID}.
    *
+   * @param table names the whole for an operator: {@code the lease table}
    * @param isLoadedAtOnce whether a state is built when its term starts, before any request
    */
-  public ServiceBuilder<S> only(List<Id> ids, BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce) {
-    fixed = List.copyOf(ids);
+  public ServiceBuilder<S> sharded(
+      Shards shards, String table, BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce) {
+    fixed = shards.collections();
+    isOwn = shards::contains;
     this.isLoadedAtOnce = isLoadedAtOnce;
-    return this;
+    return describedAs(items -> "shard " + shards.at(items.id()) + " of " + table);
   }
 
-  /** Sets an action that follows each change of leadership, once {@link #only} has built states. */
+  /**
+   * Sets an action that follows each change of leadership, once {@link #sharded} has built states.
+   */
   public ServiceBuilder<S> afterLoadingAtOnce(Runnable action) {
     afterLoadingAtOnce = action;
     return this;

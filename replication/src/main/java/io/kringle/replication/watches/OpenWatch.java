@@ -1,17 +1,17 @@
 package io.kringle.replication.watches;
 
-import io.kringle.replication.requests.ArcWalk;
-import io.kringle.common.Window;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -46,8 +46,8 @@ final class OpenWatch implements Watch {
 
   /**
    * Limits the polls of ranges without a hint: those that the tree has not reported on, that have
-   * fallen behind its reports, or whose last poll has failed. An overloaded ring causes all three on
-   * every arc, and would never recover if each node then polled each arc at once.
+   * fallen behind its reports, or whose last poll has failed. An overloaded ring causes all three
+   * on every arc, and would never recover if each node then polled each arc at once.
    */
   private static final int MAX_UNHINTED_POLLS = 8;
 
@@ -117,10 +117,7 @@ final class OpenWatch implements Watch {
     this.listener = listener;
     this.whenClosed = whenClosed;
     Id id = Id.ofKey(what.text());
-    List<Arc> parts =
-        what.isPrefix()
-            ? ArcWalk.sectors(client)
-            : List.of(new Arc(id, id.next()));
+    List<Arc> parts = what.isPrefix() ? ArcWalk.sectors(client) : List.of(new Arc(id, id.next()));
     this.ranges = new WatchRanges(parts, what.fromNow());
   }
 
@@ -313,7 +310,11 @@ final class OpenWatch implements Watch {
   }
 
   private void onReply(
-      WatchRange range, Sent sent, long reserved, Runnable ended, Result<ClientMessage.Reply> result) {
+      WatchRange range,
+      Sent sent,
+      long reserved,
+      Runnable ended,
+      Result<ClientMessage.Reply> result) {
     Optional<Failure> denial = result.denial();
     denial.ifPresent(failure -> close());
     Optional<Consumer<Result<Watch>>> waiting = admission;

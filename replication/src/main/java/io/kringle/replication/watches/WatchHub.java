@@ -13,7 +13,6 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,8 +56,6 @@ public final class WatchHub {
   private final Set<Held> prefixes = new LinkedHashSet<>();
   private final Map<String, Set<Held>> keys = new HashMap<>();
 
-  
-
   /** Created by the first request of each kind: whether it is for invalidations. */
   private final Map<Boolean, RecordChanges> changes = new TreeMap<>();
 
@@ -81,7 +78,8 @@ public final class WatchHub {
     final Consumer<ClientMessage.Reply> done;
 
     Held(
-        Id sender, WatchMessage.WatchRequest request,
+        Id sender,
+        WatchMessage.WatchRequest request,
         long until,
         Consumer<ClientMessage.Reply> done) {
       this.sender = sender;
@@ -118,7 +116,7 @@ public final class WatchHub {
             || !changed.all()
             || !changed.arcEnd().equals(request.to());
     if (isNews || !request.hold() || !shareOf(request).tryTake(sender, 0)) {
-done.accept(reply);
+      done.accept(reply);
     } else {
       hold(sender, skipped(request), done);
     }
@@ -154,7 +152,7 @@ done.accept(reply);
     } else if (!scans.tryTake(sender, 0)) {
       done.accept(new ClientMessage.Busy());
     } else {
-      
+
       Consumer<ClientMessage.Reply> ended =
           reply -> {
             scans.release(sender, 0);
@@ -200,7 +198,7 @@ done.accept(reply);
       Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     Held waiting = new Held(sender, request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
-    
+
     if (request.exact()) {
       keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
     } else {

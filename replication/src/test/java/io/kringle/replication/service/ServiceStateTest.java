@@ -142,7 +142,9 @@ final class ServiceStateTest {
 
   @Test
   void aFaultInTheChoiceOfUrgentCollectionsSuspendsOnlyItsCollection() {
-    Id healthy = KIND.collection("healthy");
+    Shards shards = new Shards(KIND, 2);
+    Id first = shards.collection(0);
+    Id healthy = shards.collection(1);
     ring.cluster().simulation.onContained(fault -> {});
     Cluster.Node node = ring.node();
     node.kill();
@@ -151,17 +153,18 @@ final class ServiceStateTest {
         start(
             ring,
             builder ->
-                builder.only(
-                    List.of(ID, healthy),
+                builder.sharded(
+                    shards,
+                    "the sums",
                     (items, term) -> {
-                      if (items.id().equals(ID)) {
+                      if (items.id().equals(first)) {
                         throw new AssertionError("planted");
                       }
                       return true;
                     }));
     ring.cluster().run(Duration.ofSeconds(3));
 
-    assertThat(service.suspended()).extracting(StoredItems::id).containsExactly(ID);
+    assertThat(service.suspended()).extracting(StoredItems::id).containsExactly(first);
     assertThat(loads).containsExactly(healthy);
   }
 
@@ -252,18 +255,21 @@ final class ServiceStateTest {
   }
 
   @Test
-  void aServiceWithFixedCollectionsLoadsTheChosenOnesAndRejectsOthers() {
-    Id lazy = KIND.collection("lazy");
+  void aShardedServiceLoadsTheChosenOnesAndRejectsOthers() {
+    Shards shards = new Shards(KIND, 2);
+    Id first = shards.collection(0);
+    Id lazy = shards.collection(1);
     Cluster.Node node = ring.node();
     node.kill();
     node.restart();
     ReplicatedService<State> service =
         start(
             ring,
-            builder -> builder.only(List.of(ID, lazy), (items, term) -> items.id().equals(ID)));
+            builder ->
+                builder.sharded(shards, "the sums", (items, term) -> items.id().equals(first)));
     ring.cluster().run(Duration.ofSeconds(3));
 
-    assertThat(loads).containsExactly(ID);
+    assertThat(loads).containsExactly(first);
     assertThat(add(service, lazy)).isEqualTo(Result.ok(new Sum(1)));
     assertThat(kindOf(add(service, KIND.collection("other")))).isEqualTo(Failure.Kind.INVALID);
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.Lease;
 import io.kringle.common.Result;
-import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Queued;
 import io.kringle.leases.messages.LeaseMessage.Taken;
@@ -31,9 +30,7 @@ final class LateAcquireTest {
   private static final Duration TTL = Duration.ofHours(1);
   private static final String NAME = "a";
   private static final long ID = 7;
-  private static final Id SHARD =
-      LeaseShards.KIND.collection(
-          "leases/" + Math.floorMod(Id.ofKey(NAME).low(), LeaseFields.SHARDS));
+  private static final Id SHARD = LeaseShards.ALL.collectionOf(NAME);
 
   private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
   private int sender;

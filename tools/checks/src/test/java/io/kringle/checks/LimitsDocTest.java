@@ -147,8 +147,8 @@ final class LimitsDocTest {
     assertThat(divided)
         .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
     assertThat(dividing)
-.filteredOn(name -> !DIVIDED_BY_SENDER.contains(name))
-.isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
+        .filteredOn(name -> !DIVIDED_BY_SENDER.contains(name))
+        .isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
   }
 
   @Test

@@ -107,8 +107,8 @@ public record Request(
 
   /**
    * Runs an operation unless the client has disconnected, and cancels the call of the Java API that
-   * it waits for if the client disconnects later. The gateway, {@link #read} and {@link #inWindow} do
-   * this for each handler; a handler needs it only after another wait of its own.
+   * it waits for if the client disconnects later. The gateway, {@link #read} and {@link #inWindow}
+   * do this for each handler; a handler needs it only after another wait of its own.
    *
    * @return the result, which still is the true outcome: a client that has only half-closed its
    *     connection reads that

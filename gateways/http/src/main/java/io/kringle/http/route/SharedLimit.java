@@ -2,8 +2,6 @@ package io.kringle.http.route;
 
 import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**

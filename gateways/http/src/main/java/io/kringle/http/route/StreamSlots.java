@@ -114,7 +114,7 @@ public final class StreamSlots {
     public void release() {
       if (open.remove(this)) {
         alsoTaken.ifPresent(limit -> limit.release(caller, 1));
- streams.release(caller, 1);
+        streams.release(caller, 1);
         takenBytes.addAndGet(-bytes);
       }
     }

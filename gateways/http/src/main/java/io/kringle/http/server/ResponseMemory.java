@@ -23,8 +23,6 @@ final class ResponseMemory {
 
   static final int MIN_PROGRESS = 256 << 10;
 
-  
-
   private final long max;
 
   /** Guarded by this, like the map below. */
@@ -76,7 +74,8 @@ final class ResponseMemory {
       return fits;
     }
     Usage own = byToken.computeIfAbsent(token, none -> new Usage());
-    if (!own.replace(before, fits ? after : List.of(), FairShare.HELD_PER_FREE * (max - all.bytes))) {
+    if (!own.replace(
+        before, fits ? after : List.of(), FairShare.HELD_PER_FREE * (max - all.bytes))) {
       after.forEach(all::release);
       fits = false;
     }

@@ -7,8 +7,8 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.Names;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.common.Bytes;
@@ -53,8 +53,7 @@ final class FuzzedRing {
   private static final int GATEKEEPER = MEMBERS - 1;
   private static final Pattern SUSPENDED = Pattern.compile("collection delete ([0-9a-f]{40})");
   private static final Workload VICTIM = new Workload("victim");
-  private static final Id FIRST_CACHE_SHARD =
-      CacheLayout.KIND.collection(Id.fromWords(1L << 55, 0, 0));
+  private static final Id FIRST_CACHE_SHARD = CacheLayout.SHARDS.collection(0);
 
   /** Far more than a busy second needs, and far less than a loop between nodes sends. */
   private static final int MAX_MESSAGES_PER_SECOND = 30_000;
@@ -193,7 +192,7 @@ final class FuzzedRing {
     Manifest blob = Manifest.of(1, new byte[Manifest.HASH_BYTES]);
     Peer self = hostile.get(0);
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
-    Optional<Id> catalog = Optional.of(Shards.collection(Shards.of(blob.id())));
+    Optional<Id> catalog = Optional.of(CatalogShards.ALL.collection(CatalogShards.of(blob.id())));
     BlobMessage.Put put = new BlobMessage.Put(self, blob.id(), 1, false, Optional.of("blob"));
     learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
     learn(new BlobMessage.AwaitCopies(put, false), catalog);
@@ -203,7 +202,7 @@ final class FuzzedRing {
     learn(new BlobMessage.Report(self, stay, stamp, true, List.of(copy), List.of()), catalog);
     learn(new BlobMessage.Heartbeat(self, 1, stay, false), catalog);
     var move = new BlobMessage.MoveName("blob", false, Optional.empty(), Optional.of(blob.id()));
-    learn(move, Optional.of(Shards.collection(Shards.of("blob"))));
+    learn(move, Optional.of(CatalogShards.ALL.collection(CatalogShards.of("blob"))));
     learn(new BlobMessage.NameBlob(self, 1, blob.id(), "blob", false, Optional.empty()), catalog);
     learn(new BlobMessage.RefreshName(blob.id(), "blob"), catalog);
     learn(new BlobMessage.Lookup(self, blob.id().hex(), true, true), catalog);

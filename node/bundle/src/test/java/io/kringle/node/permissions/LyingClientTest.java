@@ -26,7 +26,7 @@ import io.kringle.StoreChange;
 import io.kringle.WriteCondition;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
@@ -35,8 +35,8 @@ import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage;
-import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.node.permissions.GuardedRing.Liar;
 import io.kringle.node.permissions.GuardedRing.Sent;
 import io.kringle.node.spi.ApiFailures;
@@ -370,7 +370,7 @@ class LyingClientTest {
   }
 
   private static int shardOf(String lease) {
-    return Math.floorMod(Id.ofKey(lease).low(), LeaseFields.SHARDS);
+    return LeaseShards.ALL.of(lease);
   }
 
   private static LedgerMessage.Add add(LedgerName ledger, Bytes item) {
@@ -431,7 +431,7 @@ class LyingClientTest {
   @Test
   void theIdOfABlobGrantsNothing() {
     BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
-    Id catalog = Shards.collection(Shards.of(id));
+    Id catalog = CatalogShards.ALL.collection(CatalogShards.of(id));
     Liar liar = ring.liar(grant(ADMIN, OWN));
     BlobMessage.Put put = new BlobMessage.Put(liar.self, id, 1, false, Optional.of(OWN));
     var move = new BlobMessage.MoveName(OWN, false, Optional.empty(), Optional.of(id));
@@ -440,7 +440,8 @@ class LyingClientTest {
     assertDenied(
         liar.ask(
             catalog, new BlobMessage.NameBlob(liar.self, 1, id, OWN, false, Optional.empty())));
-    assertFails(Failure.Kind.REFUSED, liar.ask(Shards.collection(Shards.of(OWN)), move));
+    assertFails(
+        Failure.Kind.REFUSED, liar.ask(CatalogShards.ALL.collection(CatalogShards.of(OWN)), move));
     assertDenied(liar.ask(new BlobMessage.Download(1, id)));
     assertDenied(liar.ask(new BlobMessage.Inspect(id)));
     Result<Message> lookup =

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.common.access.Grant;
@@ -226,7 +226,7 @@ class PermissionMatrixTest {
           || other.equals(Partitions.collection(task.queue(), 1));
     }
     if (message instanceof BlobMessage.Report || message instanceof BlobMessage.Heartbeat) {
-      return CollectionKind.of(other).equals(Shards.KIND);
+      return CollectionKind.of(other).equals(CatalogShards.KIND);
     }
     if (message instanceof CacheMessage.Clear || message instanceof CacheMessage.Describe) {
       return CollectionKind.of(other).equals(CacheLayout.KIND);

@@ -8,7 +8,7 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.Schedule;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.caches.protocol.CacheLayout;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.access.GatewayCallers;
@@ -88,7 +88,7 @@ final class TokenSharesTest {
         "sagas",
         (node, name) -> node.sagas().saga(name, String.class).start("id", "input")),
     BLOBS(
-        Shards.KIND,
+        CatalogShards.KIND,
         "blobs",
         (node, name) -> node.blobs().put(Path.of(name), BlobOptions.DEFAULT.name(name).copies(1)));
 

@@ -1,12 +1,12 @@
 package io.kringle.node.clients;
 
-import io.kringle.common.Window;
 import io.kringle.ClientList;
 import io.kringle.KringleMembers;
 import io.kringle.RingClient;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
+import io.kringle.common.Window;
 import io.kringle.node.clients.ClientListMessage.ClientPage;
 import io.kringle.node.clients.ClientListMessage.ListClients;
 import io.kringle.replication.service.VerifiedClient;
@@ -15,12 +15,10 @@ import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -38,11 +36,8 @@ final class ClientCensus {
   private final Window queries = new Window(CONCURRENCY);
   private final Map<Id, RingClient> found = new LinkedHashMap<>();
   private Timer deadline = Timer.NONE;
-  
-  private boolean isPartial;
-  
 
-  
+  private boolean isPartial;
 
   /** Creates a census; {@code isPartial} says whether members are known to be missing. */
   ClientCensus(Routing routing, boolean isPartial, Consumer<ClientList> done) {

@@ -1,23 +1,21 @@
 package io.kringle.pubsub.protocol.support;
 
-import io.kringle.common.Window;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +43,6 @@ public final class MessageChunks {
   private final Window reads = new Window(MAX_CONCURRENT_READS);
   private final Map<ReadKey, List<Consumer<Result<Optional<Bytes>>>>> readers = new HashMap<>();
   private int publishing;
-  
 
   private record ReadKey(LedgerName ledger, ChunkManifest manifest) {}
 
@@ -132,7 +129,8 @@ public final class MessageChunks {
               readChunks(key, new byte[key.manifest().size()], 0)
                   .start(
                       whole -> {
-                        Objects.requireNonNull(readers.remove(key)).forEach(reader -> reader.accept(whole));
+                        Objects.requireNonNull(readers.remove(key))
+                            .forEach(reader -> reader.accept(whole));
                         release.run();
                       }));
     }
@@ -165,7 +163,10 @@ public final class MessageChunks {
   }
 
   public void checkInvariants() {
-    Invariant.holds(publishing <= MAX_CONCURRENT_WRITES, "too many large messages are being published", publishing);
+    Invariant.holds(
+        publishing <= MAX_CONCURRENT_WRITES,
+        "too many large messages are being published",
+        publishing);
     Invariant.holds(reads.isIdle() == readers.isEmpty(), "reads and their readers disagree");
   }
 }

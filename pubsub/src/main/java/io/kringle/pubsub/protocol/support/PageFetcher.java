@@ -1,9 +1,8 @@
 package io.kringle.pubsub.protocol.support;
 
-import java.util.Objects;
-import io.kringle.common.Window;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -68,7 +68,7 @@ public final class PageFetcher {
   }
 
   public void checkInvariants() {
-    boolean fits = kept >= 0 && kept <= MAX_BUFFERED_BYTES ;
+    boolean fits = kept >= 0 && kept <= MAX_BUFFERED_BYTES;
     Invariant.holds(fits, "the buffered pages of stored messages are out of bounds", kept);
   }
 }

@@ -18,7 +18,6 @@ final class RootLoader {
   private final Ledgers ledgers;
   private final Window loads = new Window(MAX_LOADS);
   private final Set<TopicNode> loading = new LinkedHashSet<>();
-  
 
   RootLoader(Ledgers ledgers) {
     this.ledgers = ledgers;

@@ -5,10 +5,8 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -80,7 +78,7 @@ final class RequestSlots {
     }
     Request request = new Request(sender, token, collection, slots, done);
     open.add(request);
-    
+
     byToken.add(token, slots, 0);
     return Optional.of(request);
   }

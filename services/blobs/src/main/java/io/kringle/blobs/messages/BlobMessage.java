@@ -132,7 +132,7 @@ public sealed interface BlobMessage extends Message {
       implements BlobMessage, LeaderRequest<Listing> {
     public ListBlobs {
       Ranges.within("the page size", limit, 0, KringleBlobs.MAX_PAGE_SIZE);
-      Shards.check(lastShard);
+      CatalogShards.check(lastShard);
     }
   }
 
@@ -144,7 +144,7 @@ public sealed interface BlobMessage extends Message {
   record Listing(List<Found> entries, boolean hasMore, int lastShard) implements BlobMessage {
     public Listing {
       entries = Ranges.atMost("entries", KringleBlobs.MAX_PAGE_SIZE, entries);
-      Shards.check(lastShard);
+      CatalogShards.check(lastShard);
     }
   }
 
@@ -217,7 +217,7 @@ public sealed interface BlobMessage extends Message {
   /** Asks a node to send a {@link Report} to a shard now. */
   record ReportNow(int shard) implements BlobMessage {
     public ReportNow {
-      Shards.check(shard);
+      CatalogShards.check(shard);
     }
   }
 
@@ -271,10 +271,10 @@ public sealed interface BlobMessage extends Message {
   record HeartbeatAck(int lastShard, Bytes known, Bytes waiting, Bytes lacking)
       implements BlobMessage {
     public HeartbeatAck {
-      Shards.check(lastShard);
-      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, known.size());
-      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, waiting.size());
-      Ranges.atMost("the size of a bit field", Shards.COUNT / Byte.SIZE, lacking.size());
+      CatalogShards.check(lastShard);
+      Ranges.atMost("the size of a bit field", CatalogShards.COUNT / Byte.SIZE, known.size());
+      Ranges.atMost("the size of a bit field", CatalogShards.COUNT / Byte.SIZE, waiting.size());
+      Ranges.atMost("the size of a bit field", CatalogShards.COUNT / Byte.SIZE, lacking.size());
     }
   }
 

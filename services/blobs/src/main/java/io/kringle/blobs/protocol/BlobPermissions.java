@@ -14,7 +14,7 @@ import io.kringle.blobs.messages.BlobMessage.ReadName;
 import io.kringle.blobs.messages.BlobMessage.RefreshName;
 import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem.Entry;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -32,8 +32,7 @@ import java.util.Optional;
  * catalog knows the names behind an id, so the handlers check those.
  */
 public final class BlobPermissions {
-  private static final Requirement ANY_SHARD =
-      Requirement.in(id -> id.equals(Shards.collection(Shards.at(id))));
+  private static final Requirement ANY_SHARD = Requirement.in(CatalogShards.ALL::contains);
 
   private final Grant grant;
 
@@ -56,18 +55,19 @@ public final class BlobPermissions {
         .allowFromClients(
             NameBlob.class,
             name ->
-                in(Shards.of(name.id()))
+                in(CatalogShards.of(name.id()))
                     .and(Requirement.from(name.origin()))
                     .and(key(name.name(), WRITE)))
         .allowFromClients(MoveName.class, BlobPermissions::removeName)
         .allowFromClients(
             RefreshName.class,
-            refresh -> in(Shards.of(refresh.id())).and(key(refresh.name(), WRITE)))
+            refresh -> in(CatalogShards.of(refresh.id())).and(key(refresh.name(), WRITE)))
         .allowFromClients(BlobMessage.ListBlobs.class, list -> ANY_SHARD.and(ring(READ)))
         .allowFromClients(
-            BlobMessage.Delete.class, delete -> in(Shards.of(delete.id())).and(ring(WRITE)))
+            BlobMessage.Delete.class, delete -> in(CatalogShards.of(delete.id())).and(ring(WRITE)))
         // A client reads a name only to delete its blob.
-        .allowFromClients(ReadName.class, read -> in(Shards.of(read.name())).and(ring(WRITE)))
+        .allowFromClients(
+            ReadName.class, read -> in(CatalogShards.of(read.name())).and(ring(WRITE)))
         .allowFromClients(Report.class, report -> reporter(report.node()))
         .allowFromClients(Heartbeat.class, heartbeat -> reporter(heartbeat.node()))
         .allowFromClients(BlobMessage.Announce.class, announce -> someName(READ, WRITE))
@@ -78,7 +78,7 @@ public final class BlobPermissions {
   }
 
   private static Requirement in(int shard) {
-    return Requirement.in(Shards.collection(shard));
+    return Requirement.in(CatalogShards.ALL.collection(shard));
   }
 
   private static Requirement reporter(Peer node) {
@@ -87,13 +87,13 @@ public final class BlobPermissions {
 
   /** Only the shard of a blob knows whether a client may give it a name. */
   private static Requirement removeName(MoveName move) {
-    return in(Shards.of(move.name()))
+    return in(CatalogShards.of(move.name()))
         .and(Requirement.rule("to remove a name", sender -> move.target().isEmpty()))
         .and(key(move.name(), WRITE));
   }
 
   private static Requirement put(BlobMessage.Put put) {
-    return in(Shards.of(put.id()))
+    return in(CatalogShards.of(put.id()))
         .and(Requirement.from(put.origin()))
         .and(key(put.name().orElse(""), WRITE));
   }
@@ -101,7 +101,7 @@ public final class BlobPermissions {
   /** A writer may look up what a put returns too, as a push must. A manifest is for readers. */
   private static Requirement lookup(BlobMessage.Lookup lookup) {
     Role[] roles = lookup.wantsManifest() ? new Role[] {READ} : new Role[] {READ, WRITE};
-    return in(Shards.of(lookup.blob()))
+    return in(CatalogShards.of(lookup.blob()))
         .and(Requirement.from(lookup.origin()))
         .and(BlobId.isValid(lookup.blob()) ? someName(roles) : key(lookup.blob(), roles));
   }

@@ -15,8 +15,8 @@ import io.kringle.blobs.messages.BlobMessage.Outcome;
 import io.kringle.blobs.messages.BlobMessage.ReadName;
 import io.kringle.blobs.messages.BlobMessage.RefreshName;
 import io.kringle.blobs.messages.BlobMessage.Report;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
@@ -82,7 +82,7 @@ public final class CatalogClient {
   }
 
   private Async<Found> lookup(BlobMessage.Lookup lookup) {
-    return query(Shards.of(lookup.blob()), lookup, TIMEOUT)
+    return query(CatalogShards.of(lookup.blob()), lookup, TIMEOUT)
         .map(
             found -> {
               sources.putNewest(found.entry().id(), found.sources());
@@ -147,7 +147,7 @@ public final class CatalogClient {
 
   private Async<NameState> send(MoveName move) {
     if (move.target().isEmpty()) {
-      return request(Shards.of(move.name()), move, TIMEOUT);
+      return request(CatalogShards.of(move.name()), move, TIMEOUT);
     }
     NameBlob request =
         new NameBlob(
@@ -164,18 +164,18 @@ public final class CatalogClient {
   /** Makes the entry of a blob agree with a name. Never fails: its value is the result. */
   Async<Result<Outcome>> refresh(BlobId id, String name) {
     return done ->
-        query(Shards.of(id), new RefreshName(id, name), SHORT_TIMEOUT)
+        query(CatalogShards.of(id), new RefreshName(id, name), SHORT_TIMEOUT)
             .start(result -> done.accept(Result.ok(result)));
   }
 
   Async<NameState> readForLeader(String name) {
-    return query(Shards.of(name), new ReadName(name), LEADER_TIMEOUT);
+    return query(CatalogShards.of(name), new ReadName(name), LEADER_TIMEOUT);
   }
 
   /** Passes the move of a name on to the name's shard, under the id of the origin's request. */
   void forwardMove(BlobMessage.NameBlob request, Consumer<Result<NameState>> done) {
     client.forward(
-        Shards.collection(Shards.of(request.name())),
+        CatalogShards.ALL.collection(CatalogShards.of(request.name())),
         new CommandId(request.requestId(), 1),
         request.move(),
         LEADER_TIMEOUT,
@@ -184,14 +184,16 @@ public final class CatalogClient {
 
   Async<Found> lookupForLeader(BlobId id, boolean wantsManifest) {
     return query(
-        Shards.of(id), new Lookup(self.get(), id.hex(), wantsManifest, false), LEADER_TIMEOUT);
+        CatalogShards.of(id),
+        new Lookup(self.get(), id.hex(), wantsManifest, false),
+        LEADER_TIMEOUT);
   }
 
   Async<Boolean> delete(String blob) {
     if (BlobId.isValid(blob)) {
       return delete(new BlobId(blob), MAX_DELETE_ATTEMPTS);
     }
-    return query(Shards.of(blob), new ReadName(blob), TIMEOUT)
+    return query(CatalogShards.of(blob), new ReadName(blob), TIMEOUT)
         .then(name -> name.id().map(id -> delete(id, MAX_DELETE_ATTEMPTS)).orElse(Async.of(false)));
   }
 
@@ -226,7 +228,7 @@ public final class CatalogClient {
   }
 
   <R extends Message> Async<R> request(BlobId id, LeaderRequest<R> request) {
-    return request(Shards.of(id), request, TIMEOUT);
+    return request(CatalogShards.of(id), request, TIMEOUT);
   }
 
   Async<Instructions> report(int shard, Report report) {
@@ -239,7 +241,7 @@ public final class CatalogClient {
 
   private <R extends Message> Async<R> request(
       int shard, LeaderRequest<R> request, Duration timeout) {
-    return done -> client.call(Shards.collection(shard), request, timeout, done);
+    return done -> client.call(CatalogShards.ALL.collection(shard), request, timeout, done);
   }
 
   /** Sends a request whose effect, if any, does not matter to a caller that sees it fail. */

@@ -19,8 +19,8 @@ import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Name;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -118,11 +118,11 @@ final class CatalogLeader implements ServiceState {
   public Optional<Failure> check(LeaderRequest<?> request) {
     Stream<Integer> shards = Stream.empty();
     if (request instanceof BlobMessage.BeginPut begin) {
-      shards = Stream.of(Shards.of(begin.put().id()));
+      shards = Stream.of(CatalogShards.of(begin.put().id()));
     } else if (request instanceof MoveName move) {
-      shards = Stream.of(Shards.of(move.name()));
+      shards = Stream.of(CatalogShards.of(move.name()));
     } else if (request instanceof Report report) {
-      shards = report.copies().stream().map(copy -> Shards.of(copy.id()));
+      shards = report.copies().stream().map(copy -> CatalogShards.of(copy.id()));
     }
     return shards.allMatch(shard -> shard == shard())
         ? Optional.empty()
@@ -156,7 +156,7 @@ final class CatalogLeader implements ServiceState {
   }
 
   int shard() {
-    return Shards.at(context.id());
+    return CatalogShards.ALL.at(context.id());
   }
 
   /** The choice of holders is a change of its own, which a command's handler must not make. */

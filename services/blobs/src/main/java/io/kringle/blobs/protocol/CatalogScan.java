@@ -6,13 +6,13 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Listing;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.common.Async;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Collects one page of the list of blobs from the shards. The shards are read in stripes, with one
@@ -26,13 +26,24 @@ final class CatalogScan {
   private final Optional<BlobId> after;
 
   /** The first blobs of some shards, and whether these shards have more. */
-  private record Part(List<Found> blobs, boolean hasMore) {
-    Part followedBy(Part next, int limit) {
-      if (hasMore) {
-        return this;
+  private static final class Part {
+    final int limit;
+    final List<Found> blobs = new ArrayList<>();
+    boolean hasMore;
+
+    Part(int limit) {
+      this.limit = limit;
+    }
+
+    int room() {
+      return limit - blobs.size();
+    }
+
+    void append(List<Found> next, boolean isFollowed) {
+      if (!hasMore) {
+        hasMore = isFollowed || next.size() > room();
+        blobs.addAll(next.subList(0, Math.min(next.size(), room())));
       }
-      List<Found> both = Stream.concat(blobs.stream(), next.blobs.stream()).toList();
-      return new Part(both.stream().limit(limit).toList(), next.hasMore || both.size() > limit);
     }
   }
 
@@ -43,42 +54,45 @@ final class CatalogScan {
   }
 
   Async<BlobPage> page(int limit) {
-    int first = after.map(Shards::of).orElse(0);
+    int first = after.map(CatalogShards::of).orElse(0);
     List<Integer> others =
-        IntStream.iterate(first + STRIPE_SHARDS, at -> at < Shards.COUNT, at -> at + STRIPE_SHARDS)
+        IntStream.iterate(
+                first + STRIPE_SHARDS, at -> at < CatalogShards.COUNT, at -> at + STRIPE_SHARDS)
             .boxed()
             .toList();
     return stripe(first, limit)
-        .then(head -> head.hasMore() ? Async.of(head) : extend(head, others, limit))
+        .then(head -> head.hasMore ? Async.of(head) : extend(head, others))
         .map(CatalogScan::toPage);
   }
 
-  private Async<Part> extend(Part head, List<Integer> stripes, int limit) {
-    return Async.all(stripes, Shards.COUNT, at -> stripe(at, limit - head.blobs().size()))
-        .map(parts -> parts.stream().reduce(head, (sum, next) -> sum.followedBy(next, limit)));
+  private Async<Part> extend(Part head, List<Integer> stripes) {
+    return Async.all(stripes, stripes.size(), at -> stripe(at, head.room()))
+        .map(
+            parts -> {
+              parts.forEach(next -> head.append(next.blobs, next.hasMore));
+              return head;
+            });
   }
 
   private Async<Part> stripe(int first, int limit) {
-    return read(first, Math.min(first + STRIPE_SHARDS, Shards.COUNT) - 1, limit);
+    Part part = new Part(limit);
+    int last = Math.min(first + STRIPE_SHARDS, CatalogShards.COUNT) - 1;
+    return CatalogShards.ALL.walk(first, last, (from, to) -> read(from, to, part)).map(any -> part);
   }
 
-  private Async<Part> read(int first, int last, int limit) {
+  private Async<Integer> read(int first, int last, Part part) {
     return request
-        .apply(first, new BlobMessage.ListBlobs(after, limit, last))
-        .then(
+        .apply(first, new BlobMessage.ListBlobs(after, part.room(), last))
+        .map(
             listing -> {
-              Part part = new Part(listing.entries(), listing.hasMore());
-              int next = Math.max(first, listing.lastShard()) + 1;
-              return listing.hasMore() || next > last
-                  ? Async.of(part)
-                  : read(next, last, Math.max(0, limit - part.blobs().size()))
-                      .map(rest -> part.followedBy(rest, limit));
+              part.append(listing.entries(), listing.hasMore());
+              return part.hasMore ? last : listing.lastShard();
             });
   }
 
   private static BlobPage toPage(Part part) {
-    List<BlobInfo> blobs = part.blobs().stream().map(Found::toInfo).toList();
+    List<BlobInfo> blobs = part.blobs.stream().map(Found::toInfo).toList();
     Optional<String> last = blobs.stream().reduce((one, next) -> next).map(BlobInfo::id);
-    return new BlobPage(blobs, last.filter(id -> part.hasMore()));
+    return new BlobPage(blobs, last.filter(id -> part.hasMore));
   }
 }

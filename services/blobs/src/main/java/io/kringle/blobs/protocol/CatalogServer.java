@@ -17,7 +17,7 @@ import io.kringle.blobs.messages.BlobMessage.Report;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Name;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.common.Async;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
@@ -56,7 +56,7 @@ final class CatalogServer {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Bounds the work of a tick while very many blobs lack copies, beyond one review per shard. */
-  private static final int MAX_REVIEWS_PER_TICK = Shards.COUNT / 2;
+  private static final int MAX_REVIEWS_PER_TICK = CatalogShards.COUNT / 2;
 
   /** On a slow machine, one step for all shards would delay records and liveness probes. */
   private static final int MAX_SHARDS_PER_STEP = 32;
@@ -77,7 +77,7 @@ final class CatalogServer {
   private final Map<Integer, LeaderTerm> examined = new HashMap<>();
 
   /** The term in which all shards of an arc were examined. */
-  private final BoundedMap<Arc, LeaderTerm> servedArcs = new BoundedMap<>(Shards.COUNT);
+  private final BoundedMap<Arc, LeaderTerm> servedArcs = new BoundedMap<>(CatalogShards.COUNT);
 
   /** Where {@link #examineAll} continues after a load. */
   private int nextShard;
@@ -94,7 +94,7 @@ final class CatalogServer {
     this.promptSelf = promptSelf;
     loader = node.services().newLoader();
     leaders =
-        ReplicatedService.of(Shards.KIND, this::load)
+        ReplicatedService.of(CatalogShards.KIND, this::load)
             .command(BlobMessage.BeginPut.class, this::begin)
             .longPoll(BlobMessage.AwaitCopies.class, CatalogLeader::awaitCopies)
             .command(BlobMessage.Publish.class, CatalogLeader::publish)
@@ -107,11 +107,13 @@ final class CatalogServer {
             .query(ReadName.class, CatalogLeader::readName)
             .idempotent(Report.class, CatalogLeader::report)
             .idempotent(Heartbeat.class, this::heartbeat)
-            .only(Shards.COLLECTIONS, (items, term) -> isEnabled && !items.page("", 1).isEmpty())
+            .sharded(
+                CatalogShards.ALL,
+                "the blob catalog",
+                (items, term) -> isEnabled && !items.page("", 1).isEmpty())
             .afterLoadingAtOnce(this::examineAll)
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .prefetchOthers(this::prefetchRun)
-            .describedAs(items -> "a shard of the blob catalog")
             .onRestore((key, item) -> restored(item))
             .start(node.services());
     catalog = new CatalogClient(leaders.client(), () -> node.ring().self(), node.world());
@@ -196,7 +198,7 @@ final class CatalogServer {
 
   /** Returns this node's term for a shard, whose state is then loaded unless it has no items. */
   private Optional<LeaderTerm> examine(int shard) {
-    Id collection = Shards.collection(shard);
+    Id collection = CatalogShards.ALL.collection(shard);
     Optional<LeaderTerm> term = leaders.term(collection);
     if (term.isPresent() && !term.get().equals(examined.get(shard))) {
       if (leaders.hasItems(collection) && !leaders.with(collection, leader -> {})) {
@@ -209,7 +211,7 @@ final class CatalogServer {
 
   /** Makes the dry run of {@link #examine}. Even the term of a shard may be read from disk. */
   private void prefetchShard(int shard) {
-    Id collection = Shards.collection(shard);
+    Id collection = CatalogShards.ALL.collection(shard);
     if (leaders.term(collection).filter(term -> !term.equals(examined.get(shard))).isPresent()
         && leaders.hasItems(collection)) {
       leaders.prefetch(collection);
@@ -227,9 +229,9 @@ final class CatalogServer {
   }
 
   private boolean examineRest() {
-    while (nextShard < Shards.COUNT) {
+    while (nextShard < CatalogShards.COUNT) {
       int from = nextShard;
-      int to = Math.min(Shards.COUNT, from + ItemLoader.MAX_STATES);
+      int to = Math.min(CatalogShards.COUNT, from + ItemLoader.MAX_STATES);
       Runnable dryRun = () -> IntStream.range(from, to).forEach(this::prefetchShard);
       if (!loader.isLoaded(dryRun, this::examineRest)) {
         return false;
@@ -272,7 +274,7 @@ final class CatalogServer {
   /** Makes the dry run of {@link #runFrom}. */
   private void prefetchRun(Id addressed, LeaderRequest<?> request) {
     if (request instanceof Heartbeat) {
-      prefetchRun(addressed, Shards.COUNT - 1);
+      prefetchRun(addressed, CatalogShards.COUNT - 1);
     } else if (request instanceof BlobMessage.ListBlobs list) {
       prefetchRun(addressed, list.lastShard());
     }
@@ -280,8 +282,10 @@ final class CatalogServer {
 
   private void prefetchRun(Id addressed, int maxShard) {
     Optional<LeaderTerm> term = leaders.term(addressed);
-    for (int shard = Shards.at(addressed); shard <= maxShard && term.isPresent(); shard++) {
-      Id collection = Shards.collection(shard);
+    for (int shard = CatalogShards.ALL.at(addressed);
+        shard <= maxShard && term.isPresent();
+        shard++) {
+      Id collection = CatalogShards.ALL.collection(shard);
       if (!term.get().equals(examined.get(shard))) {
         if (!leaders.term(collection).equals(term)) {
           return;
@@ -293,7 +297,7 @@ final class CatalogServer {
 
   private Result<HeartbeatAck> heartbeat(CatalogLeader addressed, Heartbeat heartbeat) {
     nodes.reported(heartbeat.node(), heartbeat.intent());
-    Run run = runFrom(addressed, Shards.COUNT - 1);
+    Run run = runFrom(addressed, CatalogShards.COUNT - 1);
     BitSet known = new BitSet();
     BitSet waiting = new BitSet();
     BitSet lacking = new BitSet();
@@ -330,7 +334,7 @@ final class CatalogServer {
     Listing page = new Listing(found.subList(0, size), size < found.size(), run.lastShard());
     Async.<CatalogLeader, Boolean>all(
             run.states(),
-            Shards.COUNT,
+            CatalogShards.COUNT,
             each -> done -> each.whenCommitted(() -> done.accept(Result.ok(true))))
         .start(committed -> open.respond(page));
   }
@@ -384,9 +388,10 @@ final class CatalogServer {
 
   /** Loads the shards of an arc once in each term, and returns whether this node serves all. */
   private boolean serves(Arc arc) {
-    int near = Shards.at(arc.from());
-    int first = arc.contains(Shards.collection(near)) ? near : (near + 1) % Shards.COUNT;
-    if (!arc.contains(Shards.collection(first))) {
+    int near = CatalogShards.ALL.at(arc.from());
+    int first =
+        arc.contains(CatalogShards.ALL.collection(near)) ? near : (near + 1) % CatalogShards.COUNT;
+    if (!arc.contains(CatalogShards.ALL.collection(first))) {
       return true;
     }
     Optional<LeaderTerm> term = isInMemory(first) ? examine(first) : Optional.empty();
@@ -394,10 +399,7 @@ final class CatalogServer {
       return true;
     }
     boolean servesAll =
-        examineAll()
-            && IntStream.range(0, Shards.COUNT)
-                .filter(shard -> arc.contains(Shards.collection(shard)))
-                .allMatch(shard -> examine(shard).isPresent());
+        examineAll() && CatalogShards.ALL.in(arc).allMatch(shard -> examine(shard).isPresent());
     if (servesAll) {
       term.ifPresent(current -> servedArcs.putNewest(arc, current));
     }

@@ -1,6 +1,5 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.common.Window;
 import io.kringle.Finding;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
@@ -8,10 +7,11 @@ import io.kringle.blobs.messages.BlobMessage.Heartbeat;
 import io.kringle.blobs.messages.BlobMessage.Instructions;
 import io.kringle.blobs.messages.BlobMessage.NodePlan;
 import io.kringle.blobs.messages.BlobMessage.Report;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.common.Alarm;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.common.Window;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.StorageSpace;
@@ -240,13 +240,13 @@ final class CopyReporter implements Heartbeats.Listener {
 
   private boolean isNearby(int shard) {
     return isMember
-        && (shard == Shards.at(self().id())
-            || node.ring().leafSet().covers(Shards.collection(shard)));
+        && (shard == CatalogShards.ALL.at(self().id())
+            || node.ring().leafSet().covers(CatalogShards.ALL.collection(shard)));
   }
 
   private BitSet nearbyShards() {
     BitSet nearby = new BitSet();
-    IntStream.range(0, Shards.COUNT).filter(this::isNearby).forEach(nearby::set);
+    IntStream.range(0, CatalogShards.COUNT).filter(this::isNearby).forEach(nearby::set);
     return nearby;
   }
 

@@ -6,7 +6,7 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Id;
@@ -261,7 +261,7 @@ final class CopySupervisor {
   private void sendPrompts() {
     List<Peer> peers = List.copyOf(toPrompt);
     toPrompt.clear();
-    int shard = Shards.at(context.id());
+    int shard = CatalogShards.ALL.at(context.id());
     for (Peer peer : peers) {
       if (peer.id().equals(node.ring().self().id())) {
         promptSelf.accept(shard);

@@ -1,6 +1,5 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.common.Window;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
@@ -10,6 +9,7 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

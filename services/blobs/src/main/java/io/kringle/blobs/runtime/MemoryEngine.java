@@ -3,8 +3,8 @@ package io.kringle.blobs.runtime;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine;
@@ -322,7 +322,8 @@ public final class MemoryEngine implements BlobEngine {
     Map<Integer, List<LocalCopy>> now = new TreeMap<>();
     disk.files.forEach(
         (id, file) ->
-            now.computeIfAbsent(Shards.of(id), shard -> new ArrayList<>()).add(file.snapshot()));
+            now.computeIfAbsent(CatalogShards.of(id), shard -> new ArrayList<>())
+                .add(file.snapshot()));
     BitSet changed = new BitSet();
     Stream.concat(now.keySet().stream(), seen.keySet().stream())
         .filter(
@@ -338,7 +339,7 @@ public final class MemoryEngine implements BlobEngine {
   @Override
   public CompletionStage<List<LocalCopy>> list(int shard) {
     List<LocalCopy> copies =
-        Shards.select(disk.files, shard).stream().map(Stored::snapshot).toList();
+        CatalogShards.select(disk.files, shard).stream().map(Stored::snapshot).toList();
     seen.put(shard, copies);
     return CompletableFuture.completedFuture(copies);
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -68,7 +68,7 @@ class CatalogClientTest {
             (self, method, arguments) ->
                 method.isDefault() ? InvocationHandler.invokeDefault(self, method, arguments) : 0L);
     ServiceClient client =
-        ReplicatedService.of(Shards.KIND, context -> new ServiceState() {})
+        ReplicatedService.of(CatalogShards.KIND, context -> new ServiceState() {})
             .start(new ServiceHost(world, null, null, catalog))
             .client();
     return new CatalogClient(client, () -> null, world);

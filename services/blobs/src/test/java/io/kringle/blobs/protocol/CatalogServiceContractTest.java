@@ -2,8 +2,8 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Pending;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
@@ -17,7 +17,7 @@ class CatalogServiceContractTest extends ServiceContract<Pending> {
 
   @Override
   protected Id collection() {
-    return Shards.collection(Shards.of(BLOB.id()));
+    return CatalogShards.ALL.collection(CatalogShards.of(BLOB.id()));
   }
 
   @Override
@@ -30,7 +30,7 @@ class CatalogServiceContractTest extends ServiceContract<Pending> {
   protected LeaderRequest<?> cleanup(Peer sender, Pending response) {
     return IntStream.range(2, 16_000)
         .mapToObj(length -> Manifest.of(length, new byte[Manifest.HASH_BYTES]))
-        .filter(other -> Shards.of(other.id()) == Shards.of(BLOB.id()))
+        .filter(other -> CatalogShards.of(other.id()) == CatalogShards.of(BLOB.id()))
         .map(other -> begin(sender, other))
         .findFirst()
         .orElseThrow();

@@ -6,7 +6,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.MoveName;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ItemCollections.RequestOptions;
 import io.kringle.ring.Message;
@@ -34,7 +34,7 @@ class BlobNamesTest extends BlobRing {
                         .services()
                         .collections()
                         .request(
-                            Shards.collection(Shards.of(NAME)),
+                            CatalogShards.ALL.collection(CatalogShards.of(NAME)),
                             move,
                             RequestOptions.within(LIMIT),
                             done)));
@@ -45,7 +45,7 @@ class BlobNamesTest extends BlobRing {
     start(5, 1);
     BlobId first = put(0, "a", BlobOptions.DEFAULT.name(NAME));
     BlobId second = put(0, "b");
-    int leader = shardLeader(Shards.of(NAME));
+    int leader = shardLeader(CatalogShards.of(NAME));
     int other = (leader + 1) % 5;
 
     moveOnlyTheName(second);

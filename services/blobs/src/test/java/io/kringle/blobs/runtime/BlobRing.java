@@ -9,7 +9,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.node.NodeStack;
@@ -113,11 +113,11 @@ abstract class BlobRing {
 
   /** Returns the leader of the shard of the blob with some content. */
   int catalogLeader(String content) {
-    return shardLeader(Shards.of(MemoryEngine.manifest(content).id()));
+    return shardLeader(CatalogShards.of(MemoryEngine.manifest(content).id()));
   }
 
   int shardLeader(int shard) {
-    Id collection = Shards.collection(shard);
+    Id collection = CatalogShards.ALL.collection(shard);
     return nodes(
             node ->
                 ring.isUp(node)

@@ -3,7 +3,7 @@ package io.kringle.blobs.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.testing.SimulatedMisses;
 import java.nio.file.Path;
@@ -66,10 +66,10 @@ class ColdCatalogTest extends BlobRing {
     String name =
         IntStream.range(0, 100)
             .mapToObj(i -> "name-" + i)
-            .filter(each -> shardLeader(Shards.of(each)) != leader)
+            .filter(each -> shardLeader(CatalogShards.of(each)) != leader)
             .findFirst()
             .orElseThrow();
-    int node = shardLeader(Shards.of(name));
+    int node = shardLeader(CatalogShards.of(name));
     put(node, "a", BlobOptions.DEFAULT.name(name));
     run(5);
     long readsAtStart = SimulatedMisses.blockingReads(ring);
@@ -85,6 +85,6 @@ class ColdCatalogTest extends BlobRing {
   private void restartUntilATermBegins() {
     SimulatedMisses.restartCold(ring);
     ServiceHost host = SimulatedMisses.services(ring, 0);
-    ring.await(() -> host.collections().term(Shards.collection(0)).isPresent(), LIMIT);
+    ring.await(() -> host.collections().term(CatalogShards.ALL.collection(0)).isPresent(), LIMIT);
   }
 }

@@ -9,8 +9,8 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.NameBlob;
 import io.kringle.blobs.messages.BlobMessage.NameState;
 import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.Bytes;
 import io.kringle.node.NodeStack;
 import io.kringle.node.spi.CallQueue;
@@ -32,7 +32,8 @@ class DelayedDuplicatesTest extends BlobRing {
   void storeBlob() {
     start(5, 1);
     sender =
-        nodes(node -> node != catalogLeader("a") && node != shardLeader(Shards.of("model"))).get(0);
+        nodes(node -> node != catalogLeader("a") && node != shardLeader(CatalogShards.of("model")))
+            .get(0);
     blob = put(sender, "a");
     put =
         new Put(
@@ -68,7 +69,7 @@ class DelayedDuplicatesTest extends BlobRing {
     assertThat(
             get(at(sender).compareAndSetName("model", Optional.of(blob.hex()), Optional.empty())))
         .isTrue();
-    ring.crash(shardLeader(Shards.of("model")));
+    ring.crash(shardLeader(CatalogShards.of("model")));
     run(15);
 
     assertThat(send(move)).isEqualTo(new NameState(true, Optional.empty()));
@@ -101,7 +102,7 @@ class DelayedDuplicatesTest extends BlobRing {
                     .services()
                     .collections()
                     .request(
-                        Shards.collection(Shards.of(blob)),
+                        CatalogShards.ALL.collection(CatalogShards.of(blob)),
                         request,
                         RequestOptions.command(id, LIMIT),
                         done));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class SharedShardTest extends BlobRing {
   void aRestoredNameFindsItsBlobAlsoUnderTheNextLeader() {
     start(3, 1);
     BlobId id = put(0, CONTENT, BlobOptions.DEFAULT.name(NAME));
-    assertThat(Shards.of(NAME)).isEqualTo(Shards.of(id));
+    assertThat(CatalogShards.of(NAME)).isEqualTo(CatalogShards.of(id));
     List<byte[]> pages = backUp();
     destroy();
 
@@ -30,7 +30,7 @@ class SharedShardTest extends BlobRing {
     put(0, CONTENT);
 
     assertThat(get(at(0).info(NAME)).id()).isEqualTo(id.hex());
-    int leader = shardLeader(Shards.of(id));
+    int leader = shardLeader(CatalogShards.of(id));
     ring.crash(leader);
     run(20);
     assertThat(get(at((leader + 1) % 3).info(id.hex())).names()).containsExactly(NAME);

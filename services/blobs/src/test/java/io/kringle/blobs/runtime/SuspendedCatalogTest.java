@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.common.Bytes;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ItemCollections.Change;
@@ -17,7 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SuspendedCatalogTest extends BlobRing {
-  private static final Id CATALOG = Shards.collection(Shards.of(MemoryEngine.manifest("a").id()));
+  private static final Id CATALOG =
+      CatalogShards.ALL.collection(CatalogShards.of(MemoryEngine.manifest("a").id()));
 
   @Test
   void aSuspendedCatalogIsNotTakenForAnEmptyOne() {

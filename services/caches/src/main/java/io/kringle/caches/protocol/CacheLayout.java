@@ -5,21 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.common.Bytes;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.Shards;
 import io.kringle.ring.Id;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /** Maps the keys of caches to shards and items, and charges the items against the budget. */
 public final class CacheLayout {
   /** The number makes the entries {@linkplain CollectionKind#isDisposable disposable}. */
   public static final CollectionKind KIND = new CollectionKind(40);
 
-  /** The collection of each shard. They are evenly spaced, so an arc's share follows its length. */
-  public static final List<Id> SHARDS =
-      IntStream.range(0, CacheKey.SHARDS)
-          .mapToObj(shard -> Id.fromWords(((long) shard << 56) | (1L << 55), 0, 0))
-          .map(KIND::collection)
-          .toList();
+  public static final Shards SHARDS = new Shards(KIND, CacheKey.SHARDS);
 
   public static final String ENTRIES = "e/";
   public static final String USAGES = "u/";
@@ -31,12 +25,7 @@ public final class CacheLayout {
 
   /** Returns the collection that stores a key. */
   public static Id shardOf(CacheKey key) {
-    return SHARDS.get(numberOf(key));
-  }
-
-  /** Returns the number of the shard that stores a key. */
-  public static int numberOf(CacheKey key) {
-    return Math.floorMod(Id.ofKey(itemOf(key)).low(), CacheKey.SHARDS);
+    return SHARDS.collectionOf(itemOf(key));
   }
 
   static String entriesOf(String cache) {

@@ -63,9 +63,7 @@ final class CacheServer {
             .idempotent(CacheMessage.Clear.class, Shard::clear)
             .query(CacheMessage.Describe.class, CacheServer::describe)
             .prefetch(context -> prefetchArc(context.term()), Shard::prefetchItems)
-            .only(CacheLayout.SHARDS, (items, term) -> false)
-            .describedAs(
-                items -> "shard " + CacheLayout.SHARDS.indexOf(items.id()) + " of the caches")
+            .sharded(CacheLayout.SHARDS, "the caches", (items, term) -> false)
             .start(host);
     nextGrouping = new Alarm(host.world(), this::groupAll);
     loader = host.newLoader();
@@ -83,7 +81,7 @@ final class CacheServer {
     }
     List<Shard> shards = new ArrayList<>();
     List<Found<Usage>> usages = new ArrayList<>();
-    for (Id id : CacheLayout.SHARDS) {
+    for (Id id : CacheLayout.SHARDS.collections()) {
       if (service.term(id).equals(Optional.of(term))) {
         service.with(
             id,
@@ -111,7 +109,7 @@ final class CacheServer {
   Optional<ArcCaches> prefetchArc(LeaderTerm term) {
     ArcCaches known = arcs.get(term);
     if (known == null) {
-      for (Id id : CacheLayout.SHARDS) {
+      for (Id id : CacheLayout.SHARDS.collections()) {
         service
             .preview(id)
             .filter(context -> context.term().equals(term))
@@ -147,7 +145,7 @@ final class CacheServer {
   private static Result<Description> describe(Shard addressed, CacheMessage.Describe describe) {
     ArcCaches arc = addressed.arc();
     List<Integer> shards =
-        arc.shards.stream().map(shard -> CacheLayout.SHARDS.indexOf(shard.context.id())).toList();
+        arc.shards.stream().map(shard -> CacheLayout.SHARDS.at(shard.context.id())).toList();
     return Result.ok(new Description(shards, arc.totals(describe.prefix())));
   }
 

@@ -5,6 +5,7 @@ import io.kringle.Finding;
 import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
+import io.kringle.common.Async;
 import io.kringle.common.Callbacks;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
@@ -14,15 +15,10 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -91,45 +87,24 @@ public final class CachesLayer implements Layer {
                 removed.last().isPresent() ? shard : shard + CONCURRENCY,
                 count + removed.count(),
                 done);
-    client.call(CacheLayout.SHARDS.get(shard), page, TIMEOUT, result -> result.proceed(done, next));
+    client.call(
+        CacheLayout.SHARDS.collection(shard), page, TIMEOUT, result -> result.proceed(done, next));
   }
 
   /** Asks the leader of each arc that has a shard, in several sectors of the ring at once. */
   public void list(CacheMessage.Describe query, Consumer<Result<List<CacheStatus>>> done) {
-    Set<Integer> covered = new TreeSet<>();
     CacheListing listing = new CacheListing();
-    Callbacks.<Arc, Result<Arc>>gather(
-        host.ring().leafSet().sectors(CONCURRENCY),
-        (sector, listed) -> list(query, sector, covered, listing, listed),
-        sectors -> done.accept(Result.all(sectors).map(all -> listing.caches())));
+    CacheLayout.SHARDS
+        .walkAll(
+            host.ring().leafSet(),
+            CONCURRENCY,
+            (first, last) -> describe(first, query).map(arc -> listing.add(first, arc)))
+        .map(requests -> listing.caches())
+        .start(done);
   }
 
-  private void list(
-      CacheMessage.Describe query,
-      Arc sector,
-      Set<Integer> covered,
-      CacheListing listing,
-      Consumer<Result<Arc>> done) {
-    OptionalInt missing =
-        IntStream.range(0, CacheKey.SHARDS)
-            .filter(shard -> !covered.contains(shard))
-            .filter(shard -> sector.contains(CacheLayout.SHARDS.get(shard)))
-            .findFirst();
-    if (missing.isEmpty()) {
-      done.accept(Result.ok(sector));
-      return;
-    }
-    Consumer<CacheMessage.Description> next =
-        arc -> {
-          // An arc that spans two sectors may have been asked for both.
-          if (covered.add(missing.getAsInt())) {
-            covered.addAll(arc.shards());
-            listing.add(arc.caches());
-          }
-          list(query, sector, covered, listing, done);
-        };
-    Id shard = CacheLayout.SHARDS.get(missing.getAsInt());
-    client.call(shard, query, TIMEOUT, result -> result.proceed(done, next));
+  private Async<CacheMessage.Description> describe(int shard, CacheMessage.Describe query) {
+    return done -> client.call(CacheLayout.SHARDS.collection(shard), query, TIMEOUT, done);
   }
 
   @Override

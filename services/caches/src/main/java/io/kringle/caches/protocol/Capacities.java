@@ -68,7 +68,7 @@ final class Capacities {
   Capacity own() {
     long shards = 0;
     for (Placement placement : host.placements()) {
-      shards += CacheLayout.SHARDS.stream().filter(placement.arc()::contains).count();
+      shards += CacheLayout.SHARDS.in(placement.arc()).count();
     }
     storedBytes = host.storage().storedBytes();
     Capacity capacity = of(config, host.storage().space(), storedBytes, Math.max(1, shards));

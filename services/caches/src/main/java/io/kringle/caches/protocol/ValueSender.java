@@ -1,16 +1,14 @@
 package io.kringle.caches.protocol;
 
-import io.kringle.common.Window;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage.Written;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Window;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
@@ -38,15 +36,17 @@ final class ValueSender {
       Duration timeout,
       Consumer<Result<Written>> done) {
     long deadline = world.now() + timeout.toNanos();
-    window.submit(bytes, release -> {
- if (world.now() - deadline >= 0) {
- release.run();
+    window.submit(
+        bytes,
+        release -> {
+          if (world.now() - deadline >= 0) {
+            release.run();
             done.accept(
                 Result.failed(
                     Failure.Kind.OVERLOADED, "the ring does not take cache values fast enough"));
             return;
           }
-          
+
           client.call(
               CacheLayout.shardOf(key),
               write,
@@ -56,5 +56,5 @@ final class ValueSender {
                 done.accept(result);
               });
         });
-    }
+  }
 }

@@ -7,9 +7,6 @@ import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.MaintenanceMessage.ListEntities;
 import io.kringle.entities.messages.MaintenanceMessage.Page;
 import io.kringle.entities.messages.MaintenanceMessage.Purge;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Purges the entities of a type, page by page. It ends at the first failure. */

@@ -11,7 +11,7 @@ public final class LeaseFields {
 
   /**
    * The number of item collections over which lease names are spread. It is persisted. At most this
-   * many nodes share the renewals of a ring, and a listing asks every shard.
+   * many nodes share the renewals of a ring.
    */
   public static final int SHARDS = 256;
 

@@ -201,14 +201,35 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Requests a {@link Listing} of a shard's held leases, pools or singletons. */
-  record ListNames(Kind kind, String prefix, String after, int limit)
-      implements LeaseMessage, LeaderRequest<Listing> {
+  /**
+   * Requests the held leases, pools or singletons of the addressed shard, and of any that follow it
+   * in its arc, up to {@code lastShard}.
+   */
+  record ListNames(Kind kind, String prefix, String after, int limit, int lastShard)
+      implements LeaseMessage, LeaderRequest<NamePage> {
     public ListNames {
       LeaseFields.nameOrEmpty("prefix", prefix);
       LeaseFields.nameOrEmpty("cursor", after);
       int max = kind == Kind.SINGLETON ? KringleSingletons.MAX_PAGE : KringleLeases.MAX_PAGE;
       Ranges.within("limit", limit, 1, max);
+      Ranges.within("shard", lastShard, 0, LeaseFields.SHARDS - 1);
+    }
+
+    /** Creates a request for the addressed shard alone. */
+    public ListNames(Kind kind, String prefix, String after, int limit) {
+      this(kind, prefix, after, limit, 0);
+    }
+
+    public ListNames upTo(int shard) {
+      return new ListNames(kind, prefix, after, limit, shard);
+    }
+  }
+
+  /** One page in name order, of the shards from the addressed one to {@code lastShard}. */
+  record NamePage(List<Listed> rows, int lastShard) implements LeaseMessage {
+    public NamePage {
+      rows = Ranges.atMost("rows", KringleLeases.MAX_PAGE, rows);
+      Ranges.within("shard", lastShard, 0, LeaseFields.SHARDS - 1);
     }
   }
 
@@ -231,7 +252,7 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** One page in name order. The totals are those of a pool, and zero for {@link ListNames}. */
+  /** One page of the resources of a pool or the slots of a singleton, and their totals. */
   record Listing(List<Listed> rows, int size, int free, int waiters) implements LeaseMessage {
 
     public Listing {
@@ -239,7 +260,7 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** A lease, a pool or a resource in a {@link Listing}. */
+  /** A lease, a pool or a resource in a page. */
   record Listed(String name, boolean isRemoved, Optional<ListedLease> lease) {}
 
   /** The lease on a {@link Listed} name or resource. */

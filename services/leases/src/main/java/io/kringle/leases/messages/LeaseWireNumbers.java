@@ -34,6 +34,7 @@ public final class LeaseWireNumbers {
         .add(622, LeaseMessage.Bid.class)
         .addCarried(624, LeaseMessage.ListSlots.class)
         .addCarried(625, LeaseMessage.Revoke.class)
-        .addCarried(626, LeaseItem.Withdrawn.class);
+        .addCarried(626, LeaseItem.Withdrawn.class)
+        .addCarried(627, LeaseMessage.NamePage.class);
   }
 }

@@ -132,7 +132,7 @@ public final class LeaseClient {
             spec.bid());
     long sentAt = world.clock();
     shards.callWhile(
-        LeaseShards.IDS.get(lease.shard),
+        LeaseShards.ALL.collection(lease.shard),
         request,
         LeaseShards.TIMEOUT,
         () -> lease.state == State.WAITING && !lease.isOverdue,
@@ -245,7 +245,10 @@ public final class LeaseClient {
     boolean wasWaiting = lease.state == State.WAITING;
     end(lease);
     shards.deliver(
-        LeaseShards.IDS.get(lease.shard), withdrawal(List.of(lease)), LeaseShards.TIMEOUT, done);
+        LeaseShards.ALL.collection(lease.shard),
+        withdrawal(List.of(lease)),
+        LeaseShards.TIMEOUT,
+        done);
     if (wasWaiting) {
       lease.done.accept(Result.ok(Optional.empty()));
     }
@@ -264,7 +267,7 @@ public final class LeaseClient {
   }
 
   private void withdraw(int shard, Withdraw withdrawal) {
-    shards.deliver(LeaseShards.IDS.get(shard), withdrawal);
+    shards.deliver(LeaseShards.ALL.collection(shard), withdrawal);
   }
 
   /** Withdraws the waits and repeats the withdrawals of an earlier instance of this node. */

@@ -9,6 +9,7 @@ import io.kringle.leases.messages.LeaseMessage.ListSlots;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.messages.LeaseMessage.ListedLease;
 import io.kringle.leases.messages.LeaseMessage.Listing;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -22,23 +23,30 @@ import java.util.stream.Stream;
  */
 record LeaseListings(LeaseTable table, long time) {
 
-  Result<Listing> names(ListNames query) {
+  /** Returns the first rows of some pages, in name order. */
+  static List<Listed> merge(List<List<Listed>> pages, int limit) {
+    return pages.stream()
+        .flatMap(List::stream)
+        .sorted(Comparator.comparing(Listed::name))
+        .limit(limit)
+        .toList();
+  }
+
+  List<Listed> names(ListNames query) {
     Kind kind = query.kind();
     String prefix = query.prefix();
     String after = query.after();
     boolean isFirstPage = after.compareTo(prefix) < 0;
-    List<Listed> rows =
-        table.lines(kind).tailMap(isFirstPage ? prefix : after, isFirstPage).values().stream()
-            .takeWhile(line -> line.name.startsWith(prefix))
-            .filter(line -> kind != Kind.LEASE || !line.holders.isEmpty())
-            .limit(query.limit())
-            .map(
-                line ->
-                    kind == Kind.LEASE
-                        ? row(line, line.name)
-                        : new Listed(line.name, false, Optional.empty()))
-            .toList();
-    return Result.ok(new Listing(rows, 0, 0, 0));
+    return table.lines(kind).tailMap(isFirstPage ? prefix : after, isFirstPage).values().stream()
+        .takeWhile(line -> line.name.startsWith(prefix))
+        .filter(line -> kind != Kind.LEASE || !line.holders.isEmpty())
+        .limit(query.limit())
+        .map(
+            line ->
+                kind == Kind.LEASE
+                    ? row(line, line.name)
+                    : new Listed(line.name, false, Optional.empty()))
+        .toList();
   }
 
   Result<Listing> resources(ListResources query) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Declares which permissions a client needs for leases, resource pools and singletons. */
 public final class LeasePermissions {
-  private static final Requirement ANY_SHARD = Requirement.in(LeaseShards.IDS::contains);
+  private static final Requirement ANY_SHARD = Requirement.in(LeaseShards.ALL::contains);
 
   private LeasePermissions() {}
 
@@ -37,7 +37,7 @@ public final class LeasePermissions {
   }
 
   private static Requirement require(String name, Role role) {
-    return Requirement.in(LeaseShards.idOf(name)).and(Requirement.name(name, role));
+    return Requirement.in(LeaseShards.ALL.collectionOf(name)).and(Requirement.name(name, role));
   }
 
   /** Fencing tokens can be guessed, so the leader compares the client with the holder. */

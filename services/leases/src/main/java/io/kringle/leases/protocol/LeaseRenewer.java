@@ -155,7 +155,7 @@ final class LeaseRenewer {
     long sentAt = world.clock();
     requests++;
     shards.call(
-        LeaseShards.IDS.get(addressed),
+        LeaseShards.ALL.collection(addressed),
         new LeaseMessage.Renew(client.asClient(), parts),
         TIMEOUT,
         result -> {

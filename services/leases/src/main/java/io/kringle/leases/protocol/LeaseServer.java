@@ -1,12 +1,17 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.common.Callbacks;
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.ListNames;
+import io.kringle.leases.messages.LeaseMessage.Listed;
+import io.kringle.leases.messages.LeaseMessage.NamePage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
+import io.kringle.replication.ItemLoader;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
@@ -17,12 +22,14 @@ import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Serves the requests for the leases that this node grants, as the leader of their shards. */
 final class LeaseServer {
@@ -53,17 +60,15 @@ final class LeaseServer {
             .idempotent(LeaseMessage.Withdraw.class, ShardLeader::withdraw)
             .idempotent(LeaseMessage.RenewDetached.class, ShardLeader::renewDetached)
             .async(LeaseMessage.Renew.class, this::renew)
-            .query(LeaseMessage.ListNames.class, (shard, query) -> shard.listings().names(query))
+            .query(ListNames.class, this::list)
             .query(
                 LeaseMessage.ListResources.class,
                 (shard, query) -> shard.listings().resources(query))
             .query(LeaseMessage.ListSlots.class, (shard, query) -> shard.listings().slots(query))
             .prefetch(
                 context -> context.items().prefetchAll(LeaseItem.PREFIX), (request, items) -> {})
-            .prefetchOthers(this::prefetchRenewal)
-            .only(LeaseShards.IDS, LeaseServer::hasClocks)
-            .describedAs(
-                items -> "shard " + LeaseShards.IDS.indexOf(items.id()) + " of the lease table")
+            .prefetchOthers(this::prefetchOthers)
+            .sharded(LeaseShards.ALL, "the lease table", LeaseServer::hasClocks)
             .keepOnDelete(LeaseServer::nextEpoch)
             // Holders and waiters belong to the original ring.
             .onRestore(
@@ -94,12 +99,49 @@ final class LeaseServer {
     return Collections.singletonMap(counter.key(), counter);
   }
 
-  private void prefetchRenewal(Id addressed, LeaderRequest<?> request) {
+  private void prefetchOthers(Id addressed, LeaderRequest<?> request) {
     if (request instanceof LeaseMessage.Renew renew) {
       service
           .term(addressed)
           .ifPresent(term -> inTerm(renew, term).forEach(each -> service.prefetch(idOf(each))));
+    } else if (request instanceof ListNames query) {
+      following(addressed, query).forEach(service::prefetch);
     }
+  }
+
+  /** Returns the further shards of a listing that share the log of the addressed one. */
+  private List<Id> following(Id addressed, ListNames query) {
+    Optional<LeaderTerm> term = service.term(addressed);
+    return IntStream.rangeClosed(LeaseShards.ALL.at(addressed) + 1, query.lastShard())
+        .limit(ItemLoader.MAX_STATES - 1)
+        .mapToObj(LeaseShards.ALL::collection)
+        .takeWhile(id -> service.term(id).equals(term))
+        .toList();
+  }
+
+  /**
+   * The response waits only for the changes of the addressed shard. So it ends before another shard
+   * that has uncommitted changes, and the sender continues there.
+   */
+  private Result<NamePage> list(ShardLeader addressed, ListNames query) {
+    List<List<Listed>> pages = new ArrayList<>();
+    pages.add(addressed.listings().names(query));
+    for (Id id : following(addressed.id(), query)) {
+      int before = pages.size();
+      service.with(
+          id,
+          leader -> {
+            if (!leader.hasUncommittedChanges()) {
+              pages.add(leader.listings().names(query));
+            }
+          });
+      if (pages.size() == before) {
+        break;
+      }
+    }
+
+    int lastShard = LeaseShards.ALL.at(addressed.id()) + pages.size() - 1;
+    return Result.ok(new NamePage(LeaseListings.merge(pages, query.limit()), lastShard));
   }
 
   private List<ShardTokens> inTerm(LeaseMessage.Renew renew, LeaderTerm term) {
@@ -129,7 +171,7 @@ final class LeaseServer {
   }
 
   private static Id idOf(ShardTokens leases) {
-    return LeaseShards.IDS.get(leases.shard());
+    return LeaseShards.ALL.collection(leases.shard());
   }
 
   /** Tells a waiter that its lease is committed, in a later step even if the waiter is local. */

@@ -1,28 +1,25 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.Finding;
-import io.kringle.common.Callbacks;
+import io.kringle.common.Async;
 import io.kringle.common.Result;
 import io.kringle.leases.LeasesConfig;
-import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ListNames;
 import io.kringle.leases.messages.LeaseMessage.Listed;
-import io.kringle.leases.messages.LeaseMessage.Listing;
+import io.kringle.leases.messages.LeaseMessage.NamePage;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Implements leases on one node, both as a client that holds them and as a leader that grants them.
@@ -30,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class LeasesLayer implements Layer {
 
-  /** Divides the number of shards. */
+  /** Keeps the pages in flight from filling a send queue. */
   private static final int PARALLEL_QUERIES = 8;
 
   private final ServiceHost node;
@@ -67,7 +64,7 @@ public final class LeasesLayer implements Layer {
   /** Releases a detached lease. */
   public void release(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
     shards.deliver(
-        LeaseShards.idOf(name),
+        LeaseShards.ALL.collectionOf(name),
         new LeaseMessage.ReleaseDetached(name, token),
         LeaseShards.TIMEOUT,
         done);
@@ -76,34 +73,32 @@ public final class LeasesLayer implements Layer {
   /** Sends a request to the shard of a name. */
   public <R extends Message> void call(
       String name, LeaderRequest<R> request, Consumer<Result<R>> done) {
-    shards.call(LeaseShards.idOf(name), request, LeaseShards.TIMEOUT, done);
+    shards.call(LeaseShards.ALL.collectionOf(name), request, LeaseShards.TIMEOUT, done);
   }
 
   /** Merges one page from all shards, and fails if any shard does not respond. */
   public void list(ListNames query, Consumer<Result<List<Listed>>> done) {
-    list(query, 0, List.of(), done);
+    List<Listed> found = new ArrayList<>();
+    LeaseShards.ALL
+        .walkAll(
+            node.ring().leafSet(),
+            PARALLEL_QUERIES,
+            (first, last) -> read(first, query.upTo(last), found))
+        .map(requests -> List.copyOf(found))
+        .start(done);
   }
 
-  /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
-  private void list(
-      ListNames query, int first, List<Listed> found, Consumer<Result<List<Listed>>> done) {
-    if (first == LeaseFields.SHARDS) {
-      done.accept(Result.ok(found));
-      return;
-    }
-    Consumer<List<Listing>> next =
-        pages -> list(query, first + PARALLEL_QUERIES, merge(found, pages, query.limit()), done);
-    Callbacks.<Id, Result<Listing>>gather(
-        LeaseShards.IDS.subList(first, first + PARALLEL_QUERIES),
-        (shard, page) -> shards.call(shard, query, LeaseShards.TIMEOUT, page),
-        pages -> Result.all(pages).proceed(done, next));
-  }
-
-  private static List<Listed> merge(List<Listed> found, List<Listing> pages, int limit) {
-    return Stream.concat(found.stream(), pages.stream().flatMap(page -> page.rows().stream()))
-        .sorted(Comparator.comparing(Listed::name))
-        .limit(limit)
-        .toList();
+  /** Merges each page on arrival, so that the memory does not grow with the number of arcs. */
+  private Async<Integer> read(int shard, ListNames query, List<Listed> found) {
+    Async<NamePage> read =
+        done -> shards.call(LeaseShards.ALL.collection(shard), query, LeaseShards.TIMEOUT, done);
+    return read.map(
+        page -> {
+          List<Listed> merged = LeaseListings.merge(List.of(found, page.rows()), query.limit());
+          found.clear();
+          found.addAll(merged);
+          return page.lastShard();
+        });
   }
 
   @Override

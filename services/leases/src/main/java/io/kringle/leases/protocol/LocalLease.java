@@ -58,7 +58,7 @@ public final class LocalLease {
   LocalLease(LeaseSpec spec, Consumer<Result<Optional<LocalLease>>> done) {
     this.spec = spec;
     this.done = done;
-    shard = LeaseShards.of(spec.name());
+    shard = LeaseShards.ALL.of(spec.name());
     validityNanos = LeaseSpec.validity(spec.ttl()).toNanos();
   }
 

@@ -75,6 +75,14 @@ final class ShardLeader implements ServiceState {
     return context.term();
   }
 
+  Id id() {
+    return context.id();
+  }
+
+  boolean hasUncommittedChanges() {
+    return !context.items().isSettled();
+  }
+
   LeaseListings listings() {
     return new LeaseListings(table, context.time());
   }

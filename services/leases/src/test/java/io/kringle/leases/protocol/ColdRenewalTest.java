@@ -28,13 +28,13 @@ final class ColdRenewalTest {
       }
       SimulatedMisses.restartCold(ring);
       ServiceHost host = SimulatedMisses.services(ring, 0);
-      Id first = LeaseShards.IDS.get(0);
+      Id first = LeaseShards.ALL.collection(0);
       ring.await(() -> host.collections().term(first).isPresent(), LIMIT);
       long readsAtStart = SimulatedMisses.blockingReads(ring);
       LeaseMessage.Renew renew =
           new LeaseMessage.Renew(
               Optional.empty(),
-              IntStream.range(0, LeaseShards.IDS.size())
+              IntStream.range(0, LeaseShards.ALL.count())
                   .mapToObj(shard -> new LeaseMessage.ShardTokens(shard, List.of(1L), List.of()))
                   .toList());
       ServiceClient client = host.client(LeaseShards.KIND).orElseThrow();

@@ -11,7 +11,7 @@ import io.kringle.testing.ServiceContract;
 final class LeaseContractTest extends ServiceContract<Applied> {
   @Override
   protected Id collection() {
-    return LeaseShards.idOf("pool");
+    return LeaseShards.ALL.collectionOf("pool");
   }
 
   @Override

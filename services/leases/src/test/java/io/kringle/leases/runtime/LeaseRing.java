@@ -6,7 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleLeases;
 import io.kringle.Lease;
-import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.protocol.LeaseShards;
 import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -66,9 +66,16 @@ abstract class LeaseRing {
 
   /** Returns the node that leads the shard of a name. */
   int leaderOf(String name) {
-    int shard = Math.floorMod(Id.ofKey(name).low(), LeaseFields.SHARDS);
+    // A key whose id is this near to the shard lies in its arc.
+    Id shard = LeaseShards.ALL.collectionOf(name);
+    String key =
+        IntStream.iterate(0, n -> n + 1)
+            .mapToObj(n -> "key-" + n)
+            .filter(each -> Id.ofKey(each).bits(0, 14) == shard.bits(0, 14))
+            .findFirst()
+            .orElseThrow();
     int any = IntStream.range(0, ring.size()).filter(ring::isUp).findFirst().orElseThrow();
-    String leader = get(ring.node(any).locate("leases/" + shard)).replica().leader().orElseThrow();
+    String leader = get(ring.node(any).locate(key)).replica().leader().orElseThrow();
     return IntStream.range(0, ring.size())
         .filter(node -> ring.isUp(node) && ring.node(node).id().equals(leader))
         .findFirst()

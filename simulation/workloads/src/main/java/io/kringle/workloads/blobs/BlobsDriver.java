@@ -5,7 +5,7 @@ import io.kringle.BlobOptions;
 import io.kringle.BlobPage;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.sim.Figure;
@@ -70,11 +70,11 @@ public final class BlobsDriver implements Driver {
   private BlobsDriver(RingContext context) {
     this.context = context;
     blobs = new Acknowledged(context, "blobs cannot be read");
-    shards = UsedShards.draw(context, "blobs", Shards.COUNT);
+    shards = UsedShards.draw(context, "blobs", CatalogShards.COUNT);
   }
 
   private String content(String name) {
-    return shards.name(name, content -> Shards.of(MemoryEngine.manifest(content).id()));
+    return shards.name(name, content -> CatalogShards.of(MemoryEngine.manifest(content).id()));
   }
 
   private BlobId id(String name) {
@@ -114,7 +114,7 @@ public final class BlobsDriver implements Driver {
       blobs.remove(name);
       context.onSuccess(node.kringle().blobs().delete(name), deleted -> {});
     }
-    String name = shards.name("blob-" + ++puts, Shards::of);
+    String name = shards.name("blob-" + ++puts, CatalogShards::of);
     long began = context.now();
     boolean namesCopies = puts % 2 == 0;
     BlobOptions options = BlobOptions.DEFAULT.name(name);

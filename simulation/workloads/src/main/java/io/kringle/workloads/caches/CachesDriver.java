@@ -122,7 +122,7 @@ public final class CachesDriver implements Driver {
   private String key(Subject subject) {
     return shards.name(
         "key " + context.random().between(1, subject.keys()),
-        key -> CacheLayout.numberOf(new CacheKey(subject.name(), key)));
+        key -> CacheLayout.SHARDS.of(CacheLayout.itemOf(new CacheKey(subject.name(), key))));
   }
 
   private List<Application> started() {

@@ -35,7 +35,7 @@ final class SizeChecker {
 
   /** For each shard, the range that contains only its id. */
   private static final List<Arc> SHARDS =
-      CacheLayout.SHARDS.stream().map(SizeChecker::around).toList();
+      CacheLayout.SHARDS.collections().stream().map(SizeChecker::around).toList();
 
   private final RingContext context;
   private final Stability stability;
@@ -70,7 +70,7 @@ final class SizeChecker {
               .toList();
       long bytes = 0;
       for (int i = 0; i < SHARDS.size(); i++) {
-        Id shard = CacheLayout.SHARDS.get(i);
+        Id shard = CacheLayout.SHARDS.collection(i);
         Map<String, CacheItem.Usage> caches = read(member, SHARDS.get(i), isStable);
         for (Map.Entry<String, CacheItem.Usage> cache : caches.entrySet()) {
           bytes += cache.getValue().bytes() + CacheLayout.usageBytes(cache.getKey());

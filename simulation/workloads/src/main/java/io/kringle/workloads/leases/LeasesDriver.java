@@ -69,7 +69,7 @@ public final class LeasesDriver implements Driver {
     faults = new HolderFaults(context);
     UsedShards shards = UsedShards.draw(context, "leases", LeaseFields.SHARDS);
     Map<String, String> known = new HashMap<>();
-    names = stem -> known.computeIfAbsent(stem, any -> shards.name(stem, LeaseShards::of));
+    names = stem -> known.computeIfAbsent(stem, any -> shards.name(stem, LeaseShards.ALL::of));
     orphans = new ReclaimCheck(context, checker, names);
     singletons =
         context.isLight()

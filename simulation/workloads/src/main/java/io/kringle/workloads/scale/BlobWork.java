@@ -2,7 +2,7 @@ package io.kringle.workloads.scale;
 
 import io.kringle.KringleException;
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.blobs.messages.Shards;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
@@ -87,7 +87,10 @@ final class BlobWork implements Work {
   /** A blob needs its shard of the catalog, and its holders, which are the nodes near its id. */
   private static MeasuredOperation operation(ScaleNode node, String name, BlobId id) {
     return MeasuredOperation.of(
-        node, name, Shards.collection(Shards.of(id)), Id.fromBytes(id.toBytes(), 0));
+        node,
+        name,
+        CatalogShards.ALL.collection(CatalogShards.of(id)),
+        Id.fromBytes(id.toBytes(), 0));
   }
 
   @Override

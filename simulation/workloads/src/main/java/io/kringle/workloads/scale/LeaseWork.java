@@ -25,7 +25,7 @@ final class LeaseWork implements Work {
   @Override
   public void start(ScaleNode node) {
     String name = node.toString();
-    MeasuredOperation hold = MeasuredOperation.of(node, "hold", LeaseShards.idOf(name));
+    MeasuredOperation hold = MeasuredOperation.of(node, "hold", LeaseShards.ALL.collectionOf(name));
     context.untilSuccess(
         hold,
         () -> node.kringle().leases().acquire(name, TIME_TO_LIVE, WAIT),
@@ -43,7 +43,7 @@ final class LeaseWork implements Work {
   }
 
   private void lock(ScaleNode node) {
-    Id shard = LeaseShards.idOf(node.team());
+    Id shard = LeaseShards.ALL.collectionOf(node.team());
     context
         .outcomes()
         .follow(

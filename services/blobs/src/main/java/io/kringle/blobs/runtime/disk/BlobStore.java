@@ -4,8 +4,8 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.common.io.Logs;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -276,7 +276,7 @@ public final class BlobStore implements AutoCloseable {
 
   /** Returns the copies in one shard of the catalog, without blocking. */
   public List<BlobFile> list(int shard) {
-    return Shards.select(files, shard);
+    return CatalogShards.select(files, shard);
   }
 
   /** Returns the bytes that further blobs can take, if cached copies are evicted. Blocks. */
@@ -366,7 +366,7 @@ public final class BlobStore implements AutoCloseable {
 
   private void noteChange(BlobFile file) {
     synchronized (changedShards) {
-      changedShards.set(Shards.of(file.manifest().id()));
+      changedShards.set(CatalogShards.of(file.manifest().id()));
     }
   }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.BlobsConfig;
+import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.messages.Shards;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.blobs.runtime.disk.Purpose;
@@ -230,7 +230,7 @@ class SwarmEngineTest {
     nodes.add(after);
     tracker.add(after.self());
 
-    int shard = Shards.of(blob.id());
+    int shard = CatalogShards.of(blob.id());
     assertThat(await(after.engine.changedShards(true)).stream()).containsExactly(shard);
     assertThat(await(after.engine.changedShards(false)).stream()).isEmpty();
     assertThat(await(after.engine.changedShards(true)).stream()).containsExactly(shard);
@@ -443,7 +443,7 @@ class SwarmEngineTest {
   }
 
   private List<LocalCopy> copies(EngineNode node) {
-    return IntStream.range(0, Shards.COUNT)
+    return IntStream.range(0, CatalogShards.COUNT)
         .boxed()
         .flatMap(shard -> await(node.engine.list(shard)).stream())
         .toList();

@@ -2,7 +2,7 @@ package io.kringle.blobs.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.CollectionKind;
-import io.kringle.ring.Id;
+import io.kringle.replication.service.Shards;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +11,11 @@ import java.util.NavigableMap;
 import java.util.stream.IntStream;
 
 /**
- * Divides the blob catalog into shards, each of which is one replicated collection. A blob belongs
- * to the shard of the first bits of its id, and a name to that of its hash. A shard lies on the
- * ring amid the ids of its blobs, so its leader is a neighbour of their holders, and the order of
- * the shards is that of the ids.
+ * Assigns blobs to the shards of the catalog: an id by its first bits, and a name by its hash. So a
+ * shard lies on the ring amid the ids of its blobs, its leader is a neighbour of their holders, and
+ * the order of the shards is that of the ids.
  */
-public final class Shards {
+public final class CatalogShards {
   /** The shards of the catalog. */
   public static final CollectionKind KIND = new CollectionKind(30);
 
@@ -25,28 +24,12 @@ public final class Shards {
   /** The number of shards. It determines where items are stored, and so must never change. */
   public static final int COUNT = 1 << BITS;
 
-  /** The collections of all shards, in order. */
-  public static final List<Id> COLLECTIONS =
-      List.copyOf(IntStream.range(0, COUNT).mapToObj(Shards::middle).toList());
+  public static final Shards ALL = new Shards(KIND, COUNT);
 
   private static final List<BlobId> FIRST_IDS =
-      IntStream.range(0, COUNT).mapToObj(Shards::first).toList();
+      IntStream.range(0, COUNT).mapToObj(CatalogShards::first).toList();
 
-  private Shards() {}
-
-  private static Id middle(int shard) {
-    long high = (2L * shard + 1) << (Long.SIZE - BITS - 1);
-    return KIND.collection(Id.fromWords(high, 0, 0));
-  }
-
-  public static Id collection(int shard) {
-    return COLLECTIONS.get(shard);
-  }
-
-  /** Returns the shard that covers a position on the ring, such as that of its collection. */
-  public static int at(Id position) {
-    return position.bits(0, BITS);
-  }
+  private CatalogShards() {}
 
   public static int of(BlobId id) {
     return Integer.parseInt(id.hex(), 0, 4, 16) >>> (Short.SIZE - BITS);
@@ -54,7 +37,7 @@ public final class Shards {
 
   /** Returns the shard of a blob's id or name. */
   public static int of(String blob) {
-    return BlobId.isValid(blob) ? of(new BlobId(blob)) : at(Id.ofKey(blob));
+    return BlobId.isValid(blob) ? of(new BlobId(blob)) : ALL.of(blob);
   }
 
   /** Returns the lowest id of a shard. */
