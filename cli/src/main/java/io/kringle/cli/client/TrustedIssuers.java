@@ -2,14 +2,12 @@ package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.common.io.FileFailures;
-import io.kringle.common.io.TextInput;
+import io.kringle.common.io.Pem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -32,14 +30,8 @@ final class TrustedIssuers {
   private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
     KeyStore issuers = KeyStore.getInstance(KeyStore.getDefaultType());
     issuers.load(null, null);
-    try (InputStream certificates = TextInput.open(file)) {
-      for (Certificate each :
-          CertificateFactory.getInstance("X.509").generateCertificates(certificates)) {
-        issuers.setCertificateEntry(String.valueOf(issuers.size()), each);
-      }
-    }
-    if (issuers.size() == 0) {
-      throw new GeneralSecurityException("the file contains no certificates");
+    for (Certificate each : Pem.certificates(file)) {
+      issuers.setCertificateEntry(String.valueOf(issuers.size()), each);
     }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

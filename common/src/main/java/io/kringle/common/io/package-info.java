@@ -1,4 +1,4 @@
-/** Utilities for files and network addresses, which protocol code must not use. */
+/** Utilities for files, certificates and network addresses, which protocol code must not use. */
 @NullMarked
 package io.kringle.common.io;
 

@@ -9,6 +9,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.kringle.common.io.Pem;
 import io.kringle.common.io.TextInput;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;
@@ -21,8 +22,8 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -117,9 +118,19 @@ final class MeshSecurity {
   ServerCredentials serverCredentials() throws IOException {
     return settings.isSecured()
         ? TlsServerCredentials.create(
-            new File(settings.tls().certificates().orElseThrow()),
+            certificates(settings.tls().certificates().orElseThrow()),
             new File(settings.tls().key().orElseThrow()))
         : InsecureServerCredentials.create();
+  }
+
+  /** gRPC may parse the file only long after the start, and may skip an incomplete certificate. */
+  private static File certificates(String name) throws IOException {
+    try {
+      Pem.certificates(Path.of(name));
+      return new File(name);
+    } catch (CertificateException unusable) {
+      throw new IOException("cannot use " + name + ": " + unusable.getMessage(), unusable);
+    }
   }
 
   ChannelCredentials channelCredentials() throws IOException {
@@ -128,14 +139,7 @@ final class MeshSecurity {
     }
     TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
     if (settings.tls().trusted().isPresent()) {
-      File file = new File(settings.tls().trusted().get());
-      // gRPC would parse the file only when it opens a channel, long after the start.
-      try (InputStream issuers = new FileInputStream(file)) {
-        var unused = CertificateFactory.getInstance("X.509").generateCertificate(issuers);
-      } catch (CertificateException invalid) {
-        throw new IOException("no certificate in " + file, invalid);
-      }
-      tls.trustManager(file);
+      tls.trustManager(certificates(settings.tls().trusted().get()));
     }
     return tls.build();
   }

@@ -2,8 +2,9 @@ package io.kringle.transport.identity;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.io.Der;
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
-import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,7 +13,6 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -129,11 +129,7 @@ final class Certificates {
             content.key().getEncoded(),
             Der.explicit(3, extensions(content, issuer.publicHalf(), further)));
     byte[] signed = Der.sequence(statement, ECDSA_SHA256, Der.bits(0, issuer.signAsDer(statement)));
-    try {
-      return parse(signed);
-    } catch (CertificateException impossible) {
-      throw new IllegalStateException("cannot parse a generated certificate", impossible);
-    }
+    return Pem.certificate(signed);
   }
 
   private static byte[] name(String common) {
@@ -187,36 +183,6 @@ final class Certificates {
 
   private static byte[] extension(String object, byte[] critical, byte[] value) {
     return Der.sequence(Der.object(object), critical, Der.octets(value));
-  }
-
-  private static X509Certificate parse(byte[] bytes) throws CertificateException {
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(bytes));
-  }
-
-  /** Parses all certificates; throws an {@link IllegalArgumentException} if none or malformed. */
-  static List<X509Certificate> ofPem(String pem) {
-    List<X509Certificate> found =
-        Pem.read(pem).stream()
-            .filter(block -> block.label().equals(Pem.CERTIFICATE))
-            .map(block -> ofBytes(block.bytes()))
-            .toList();
-    if (pem.lastIndexOf("-----BEGIN") > pem.lastIndexOf("-----END")) {
-      throw new IllegalArgumentException("it is incomplete");
-    } else if (found.isEmpty()) {
-      throw new IllegalArgumentException("it contains no certificate");
-    }
-    return found;
-  }
-
-  private static X509Certificate ofBytes(byte[] bytes) {
-    try {
-      return parse(bytes);
-    } catch (CertificateException malformed) {
-      throw new IllegalArgumentException(
-          "malformed certificate: " + malformed.getMessage(), malformed);
-    }
   }
 
   static String toPem(Collection<X509Certificate> certificates) {

@@ -1,18 +1,13 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import java.math.BigInteger;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,12 +19,6 @@ import java.util.Optional;
  * presents the ring's certificate.
  */
 public final class Credentials {
-  private static final Map<String, String> SIGNATURES =
-      Map.of(
-          "EdDSA", "Ed25519",
-          "Ed25519", "Ed25519",
-          "RSA", "SHA256withRSA",
-          "EC", "SHA256withECDSA");
 
   private final PrivateKey key;
   private final List<X509Certificate> chain;
@@ -93,7 +82,7 @@ public final class Credentials {
    *     continues a sentence that names the file
    */
   public static Credentials admitted(SigningKey key, String admission) {
-    List<X509Certificate> chain = Certificates.ofPem(admission);
+    List<X509Certificate> chain = Pem.certificates(admission);
     if (chain.size() < 2) {
       throw new IllegalArgumentException(
           "the credentials lack the certificate of the ring key that issued them");
@@ -133,7 +122,7 @@ public final class Credentials {
    */
   public Credentials trusting(String pem) {
     List<X509Certificate> ringKeys =
-        Certificates.ofPem(pem).stream().filter(each -> each.getBasicConstraints() >= 0).toList();
+        Pem.certificates(pem).stream().filter(each -> each.getBasicConstraints() >= 0).toList();
     if (ringKeys.isEmpty()) {
       throw new IllegalArgumentException(
           "it contains no certificate of a ring key (the ring's certificate authority)");
@@ -159,29 +148,20 @@ public final class Credentials {
   /**
    * Creates credentials from a certificate that an external authority has issued.
    *
-   * @param key an RSA, EC or Ed25519 private key (PKCS #8), as PEM
+   * @param key an RSA, EC or Ed25519 private key, as unencrypted PEM
    * @param chain the node's certificate, then any intermediates, as PEM
    * @param authorities the trusted authorities, as PEM
    * @throws IllegalArgumentException if an argument is malformed, or key and chain do not match
    */
   public static Credentials issued(String key, String chain, String authorities) {
-    List<X509Certificate> own = Certificates.ofPem(chain);
-    PublicKey publicKey = own.get(0).getPublicKey();
-    try {
-      PrivateKey secret =
-          KeyFactory.getInstance(publicKey.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(Pem.first(Pem.PRIVATE_KEY, key)));
-      return checked(secret, own, new Issuers(Certificates.ofPem(authorities)));
-    } catch (GeneralSecurityException malformed) {
-      throw new IllegalArgumentException(
-          "its private key does not match the certificate's algorithm, " + publicKey.getAlgorithm(),
-          malformed);
-    }
+    List<X509Certificate> own = Pem.certificates(chain);
+    PrivateKey secret = Pem.privateKey(key, own.get(0).getPublicKey());
+    return checked(secret, own, new Issuers(Pem.certificates(authorities)));
   }
 
   private static Credentials checked(PrivateKey key, List<X509Certificate> chain, Issuers issuers) {
     X509Certificate node = chain.get(0);
-    if (!belongTogether(key, node.getPublicKey())) {
+    if (!Pem.isPair(key, node.getPublicKey())) {
       throw new IllegalArgumentException("its certificate belongs to another key");
     }
     Id id =
@@ -192,22 +172,6 @@ public final class Credentials {
                         "its certificate names neither a node nor a host (%s… or a DNS name)"
                             .formatted(Certificates.NODE)));
     return new Credentials(key, List.copyOf(chain), id, issuers, Optional.empty());
-  }
-
-  private static boolean belongTogether(PrivateKey secret, PublicKey shown) {
-    try {
-      Signature signature =
-          Signature.getInstance(
-              SIGNATURES.getOrDefault(shown.getAlgorithm(), shown.getAlgorithm()));
-      signature.initSign(secret);
-      signature.update((byte) 1);
-      byte[] signed = signature.sign();
-      signature.initVerify(shown);
-      signature.update((byte) 1);
-      return signature.verify(signed);
-    } catch (GeneralSecurityException differentKinds) {
-      return false;
-    }
   }
 
   public Id id() {

@@ -1,5 +1,6 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.io.Pem;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -32,7 +33,7 @@ final class GroupCredential {
    * @throws IllegalArgumentException if the text is no credential
    */
   static List<X509Certificate> chain(SigningKey member, String credential) {
-    X509Certificate group = Certificates.ofPem(credential).get(0);
+    X509Certificate group = Pem.certificates(credential).get(0);
     if (!Certificates.isGroup(group)) {
       throw new IllegalArgumentException("it does not begin with the certificate of a group");
     }

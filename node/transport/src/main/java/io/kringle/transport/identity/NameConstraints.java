@@ -2,6 +2,7 @@ package io.kringle.transport.identity;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.io.Der;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

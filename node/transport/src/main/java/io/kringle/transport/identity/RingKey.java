@@ -1,5 +1,6 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import java.math.BigInteger;
 import java.security.PublicKey;
@@ -68,7 +69,7 @@ public final class RingKey {
    * @throws IllegalArgumentException if the text is malformed
    */
   public static RingKey ofPem(String pem) {
-    return new RingKey(SigningKey.ofPem(pem), Certificates.ofPem(pem).get(0));
+    return new RingKey(SigningKey.ofPem(pem), Pem.certificates(pem).get(0));
   }
 
   /**
@@ -95,7 +96,7 @@ public final class RingKey {
   /** Returns whether a text has certificates of this key, and of no other. */
   public boolean isAuthority(String pem) {
     try {
-      return Certificates.ofPem(pem).stream()
+      return Pem.certificates(pem).stream()
           .allMatch(each -> each.getPublicKey().equals(key.publicHalf()));
     } catch (IllegalArgumentException malformed) {
       return false;

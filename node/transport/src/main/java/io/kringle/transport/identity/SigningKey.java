@@ -1,5 +1,7 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.io.Der;
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

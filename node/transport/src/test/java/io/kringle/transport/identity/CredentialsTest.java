@@ -3,6 +3,7 @@ package io.kringle.transport.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
@@ -73,7 +74,7 @@ class CredentialsTest {
 
   @Test
   void aCertificateNamesTheHostsOfItsNode() throws CertificateParsingException {
-    X509Certificate certificate = Certificates.ofPem(admit(Optional.empty()).pem()).get(0);
+    X509Certificate certificate = Pem.certificates(admit(Optional.empty()).pem()).get(0);
 
     assertThat(certificate.getSubjectAlternativeNames())
         .contains(List.of(2, "localhost"), List.of(7, "127.0.0.1"), List.of(7, "0:0:0:0:0:0:0:1"));
@@ -82,7 +83,7 @@ class CredentialsTest {
   /** {@code openssl verify -x509_strict} rejects a chain without them. */
   @Test
   void theAuthorityKeyIdentifierOfANodeIsTheSubjectKeyIdentifierOfItsRing() {
-    List<X509Certificate> chain = Certificates.ofPem(admit(Optional.empty()).pem());
+    List<X509Certificate> chain = Pem.certificates(admit(Optional.empty()).pem());
     byte[] ringId = Certificates.idOf(chain.get(1).getPublicKey()).toBytes();
 
     assertThat(chain.get(1).getExtensionValue("2.5.29.14")).endsWith(ringId);
@@ -92,7 +93,7 @@ class CredentialsTest {
 
   @Test
   void onlyP256KeysAreAdmitted() throws IOException {
-    PublicKey rsa = Certificates.ofPem(resource("node-2.pem")).get(0).getPublicKey();
+    PublicKey rsa = Pem.certificates(resource("node-2.pem")).get(0).getPublicKey();
 
     assertThatThrownBy(() -> Admission.of(rsa, Optional.empty(), "node", Duration.ofDays(1)))
         .hasMessageContaining("must be a valid P-256 key");
@@ -101,7 +102,7 @@ class CredentialsTest {
   /** Chromium accepts neither keys nor signatures of the type Ed25519. */
   @Test
   void theWholeChainHasAlgorithmsThatBrowsersAccept() {
-    assertThat(Certificates.ofPem(admit(Optional.empty()).pem()))
+    assertThat(Pem.certificates(admit(Optional.empty()).pem()))
         .hasSize(2)
         .allMatch(certificate -> P256.isCurveOf(certificate.getPublicKey()))
         .allMatch(certificate -> certificate.getSigAlgName().equals("SHA256withECDSA"));

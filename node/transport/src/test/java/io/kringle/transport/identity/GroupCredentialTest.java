@@ -3,6 +3,7 @@ package io.kringle.transport.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
@@ -25,7 +26,7 @@ class GroupCredentialTest {
   private final SigningKey group = SigningKey.create();
   private final SigningKey member = SigningKey.create();
   private final String credential = issue(ring);
-  private final X509Certificate ofGroup = Certificates.ofPem(credential).get(0);
+  private final X509Certificate ofGroup = Pem.certificates(credential).get(0);
 
   private String issue(RingKey by) {
     return by.admitGroup(

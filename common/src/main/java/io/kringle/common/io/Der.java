@@ -1,4 +1,4 @@
-package io.kringle.transport.identity;
+package io.kringle.common.io;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,7 +15,7 @@ import java.util.Arrays;
  * Encodes the ASN.1 values that a certificate needs in DER (ITU-T X.690). The JDK reads
  * certificates, but has no public class that writes them.
  */
-final class Der {
+public final class Der {
   private static final int BOOLEAN = 0x01;
   private static final int INTEGER = 0x02;
   private static final int BIT_STRING = 0x03;
@@ -43,36 +43,36 @@ final class Der {
 
   private Der() {}
 
-  static byte[] sequence(byte[]... parts) {
+  public static byte[] sequence(byte[]... parts) {
     return value(SEQUENCE, parts);
   }
 
-  static byte[] set(byte[]... parts) {
+  public static byte[] set(byte[]... parts) {
     return value(SET, parts);
   }
 
-  static byte[] truth() {
+  public static byte[] truth() {
     return value(BOOLEAN, new byte[] {(byte) 0xff});
   }
 
-  static byte[] integer(BigInteger number) {
+  public static byte[] integer(BigInteger number) {
     return value(INTEGER, number.toByteArray());
   }
 
   /** Encodes a bit string whose last {@code unused} bits are padding. */
-  static byte[] bits(int unused, byte... bytes) {
+  public static byte[] bits(int unused, byte... bytes) {
     return value(BIT_STRING, new byte[] {(byte) unused}, bytes);
   }
 
-  static byte[] octets(byte[] bytes) {
+  public static byte[] octets(byte[] bytes) {
     return value(OCTET_STRING, bytes);
   }
 
-  static byte[] text(String text) {
+  public static byte[] text(String text) {
     return value(UTF8_STRING, text.getBytes(UTF_8));
   }
 
-  static byte[] time(Instant instant) {
+  public static byte[] time(Instant instant) {
     ZonedDateTime time = instant.atZone(ZoneOffset.UTC);
     return time.getYear() < FIRST_GENERALIZED_YEAR
         ? value(UTC_TIME, UTC.format(time).getBytes(US_ASCII))
@@ -80,7 +80,7 @@ final class Der {
   }
 
   /** Encodes an object identifier, such as {@code 1.3.101.112}. */
-  static byte[] object(String dotted) {
+  public static byte[] object(String dotted) {
     int[] arcs = Arrays.stream(dotted.split("\\.")).mapToInt(Integer::parseInt).toArray();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     writeArc(out, arcs[0] * FIRST_ARC + arcs[1], 0);
@@ -98,12 +98,29 @@ final class Der {
     out.write(arc & LOW_BITS | continuation);
   }
 
-  static byte[] explicit(int tag, byte[]... parts) {
+  public static byte[] explicit(int tag, byte[]... parts) {
     return value(CONTEXT | CONSTRUCTED | tag, parts);
   }
 
-  static byte[] implicit(int tag, byte[] bytes) {
+  public static byte[] implicit(int tag, byte[] bytes) {
     return value(CONTEXT | tag, bytes);
+  }
+
+  /** Returns the first element of a well-formed sequence, with its tag and length. */
+  static byte[] firstElement(byte[] sequence) {
+    int begin = contentOf(sequence, 0);
+    int content = contentOf(sequence, begin);
+    int length =
+        content == begin + 2
+            ? sequence[begin + 1]
+            : new BigInteger(1, sequence, begin + 2, content - begin - 2).intValue();
+    return Arrays.copyOfRange(sequence, begin, content + length);
+  }
+
+  /** Returns the offset of the content of an element (X.690, section 8.1.3). */
+  private static int contentOf(byte[] der, int at) {
+    int first = der[at + 1] & 0xff;
+    return at + 2 + (first < SHORT_LENGTH ? 0 : first - SHORT_LENGTH);
   }
 
   private static byte[] value(int tag, byte[]... parts) {
