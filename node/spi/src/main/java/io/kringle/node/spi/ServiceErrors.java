@@ -3,13 +3,10 @@ package io.kringle.node.spi;
 import io.kringle.KringleException;
 import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Carries a {@link ServiceException} from a handler to its caller on another node. */
 public final class ServiceErrors {
@@ -51,35 +48,8 @@ public final class ServiceErrors {
     return Bytes.of(body);
   }
 
-  /** Keeps the error of one call, for which a {@link Failure} has no room. Thread-safe. */
-  public static final class Receiver {
-    private final PayloadTypes types;
-    private volatile @Nullable ServiceException error;
-
-    public Receiver(PayloadTypes types) {
-      this.types = types;
-    }
-
-    /** Returns the result of a call that another node has answered with an error. */
-    public <T> Result<T> failed(String code, Bytes body) {
-      if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
-        return Result.failed(Failure.Kind.INVALID, "the handler reported a malformed error");
-      }
-      error = received(code, body, types);
-      return Result.failed(Failure.Kind.SERVICE_ERROR, code);
-    }
-
-    /** Translates the failure of the call. */
-    public KringleException exception(Failure failure) {
-      ServiceException known = error;
-      return known != null && failure.kind() == Failure.Kind.SERVICE_ERROR
-          ? known
-          : ApiFailures.of(failure);
-    }
-  }
-
   /** Returns the exception for the caller. The code must be valid. */
-  public static ServiceException received(String code, Bytes body, PayloadTypes types) {
+  static ServiceException received(String code, Bytes body, PayloadTypes types) {
     return ServiceException.received(code, body.array(), (bytes, type) -> read(bytes, type, types));
   }
 

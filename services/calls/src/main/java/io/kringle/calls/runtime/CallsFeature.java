@@ -4,7 +4,6 @@ import io.kringle.KringleClock;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
-import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.access.Role;
 import io.kringle.common.settings.SettingsReader;
@@ -13,7 +12,7 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.admission.InFlightRequests;
+import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;
@@ -76,10 +75,10 @@ public final class CallsFeature implements Feature {
         dispatcher,
         context.handlers(),
         outgoing,
-        new InFlightRequests(),
-        new FairShare(
-            context.calls().limit(),
-            Math.min(limits.requestBytes(), HeapShares.SERVICE_CALLS.bytes())),
+        new OutgoingRequests(
+            context.calls(),
+            Math.min(limits.requestBytes(), HeapShares.SERVICE_CALLS.bytes()),
+            "calls (kringle.max-calls, kringle.handlers.request-bytes)"),
         context.payloadTypes());
   }
 }

@@ -6,14 +6,13 @@ import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
 import io.kringle.common.Bytes;
-import io.kringle.common.FairShare;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.admission.InFlightRequests;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Id;
@@ -26,16 +25,14 @@ import java.util.concurrent.CompletionStage;
 /**
  * Implements {@link KringleServices}: registers handlers and sends requests.
  *
- * @param inFlight the outgoing calls that a graceful stop waits for
- * @param slots divides the node's limit of calls among the services that it calls
+ * @param requests limits the outgoing calls, and lets a graceful stop wait for them
  */
 record LiveServices(
     CallQueue calls,
     ServiceDispatcher dispatcher,
     Handlers handlers,
     ServiceCalls outgoing,
-    InFlightRequests inFlight,
-    FairShare slots,
+    OutgoingRequests requests,
     PayloadTypes types)
     implements KringleServices, FeatureRuntime {
 
@@ -56,7 +53,7 @@ record LiveServices(
 
   @Override
   public KringleServices onLoop() {
-    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, inFlight, slots, types);
+    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, requests, types);
   }
 
   /**
@@ -65,7 +62,7 @@ record LiveServices(
    */
   @Override
   public CompletionStage<Void> drain() {
-    return dispatcher.stop().runAfterBoth(inFlight.stop(), () -> {});
+    return dispatcher.stop().runAfterBoth(requests.drain(), () -> {});
   }
 
   @Override

@@ -2,14 +2,13 @@ package io.kringle.calls.runtime;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.ServiceException;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.ServiceErrors;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
@@ -32,12 +31,6 @@ final class OutgoingCall<A> {
   private final long begun;
   private final FailureDetails details = new FailureDetails();
 
-  /** Guarded by this, like the fields below. */
-  private boolean isCancelled;
-
-  private boolean isAnswered;
-  private Runnable withdraw = () -> {};
-
   /** The destination of a call, which has no key if it is addressed to an id. */
   record Target(Id id, Optional<String> key, String service, boolean isMember) {}
 
@@ -55,65 +48,22 @@ final class OutgoingCall<A> {
   }
 
   KringleFuture<A> start() {
-    if (!services.slots().tryTake(target.service(), payload.size())) {
-      return services
-          .calls()
-          .failed(
-              new KringleException(
-                  KringleException.Kind.OVERLOADED,
-                  "this node has sent too many calls (kringle.max-calls,"
-                      + " kringle.handlers.request-bytes): "
-                      + services.slots().describe(target.service())));
-    }
+    var charge = new OutgoingRequests.Charge(target.service(), Optional.empty(), payload.size());
     KringleFuture<Bytes> answered =
-        services.calls().ask("ask", Lane.NONE, details::exception, this::send);
-    if (services.inFlight().tryBegin()) {
-      answered.onLoop().whenComplete((value, failure) -> services.inFlight().end());
-    }
-    KringleFuture<A> result = services.calls().decode(answered, answer, this::decode);
-    answered
-        .onLoop()
-        .whenComplete(
-            (value, failure) -> services.slots().release(target.service(), payload.size()));
-    result.onLoop().whenComplete((value, failure) -> cancel());
-    return result;
+        services.requests().send("ask", Lane.NONE, charge, details::exception, this::send);
+    return services.calls().decode(answered, answer, this::decode);
   }
 
-  private void send(ProtocolStack stack, Consumer<Result<Bytes>> done) {
-    if (isCancelled()) {
-      done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the call was cancelled"));
-      return;
-    }
+  private Runnable send(ProtocolStack stack, Consumer<Result<Bytes>> done) {
     CallMessage.ServiceRequest request = request(stack);
-    Runnable cancel =
-        services
-            .outgoing()
-            .call(
-                stack,
-                target.id(),
-                request,
-                details::setRetryAfter,
-                reply -> done.accept(received(stack.ring().self().id(), request, reply)));
-    synchronized (this) {
-      withdraw = () -> services.calls().enter(stack, cancel);
-    }
-    if (isCancelled()) {
-      cancel.run();
-    }
-  }
-
-  private synchronized boolean isCancelled() {
-    return isCancelled;
-  }
-
-  /** Withdraws the request, unless it has been answered. */
-  private void cancel() {
-    Runnable then;
-    synchronized (this) {
-      isCancelled = true;
-      then = isAnswered ? () -> {} : withdraw;
-    }
-    then.run();
+    return services
+        .outgoing()
+        .call(
+            stack,
+            target.id(),
+            request,
+            details::setRetryAfter,
+            reply -> done.accept(received(stack.ring().self().id(), request, reply)));
   }
 
   private CallMessage.ServiceRequest request(ProtocolStack stack) {
@@ -138,9 +88,7 @@ final class OutgoingCall<A> {
 
   private Result<Bytes> received(
       Id self, CallMessage.ServiceRequest request, Result<Message> reply) {
-    synchronized (this) {
-      isAnswered = true;
-    }
+
     if (reply instanceof Result.Failed<Message> failed) {
       LocalCauses.get(new LocalCauses.FailedCall(self, request, failed.failure().message()))
           .ifPresent(details::setCause);
@@ -153,7 +101,7 @@ final class OutgoingCall<A> {
       return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
     }
     if (!given.errorCode().isEmpty()) {
-      return error(given.errorCode(), given.payload());
+      return details.serviceError(given.errorCode(), given.payload(), services.types());
     }
     return Result.ok(given.payload());
   }
@@ -167,13 +115,5 @@ final class OutgoingCall<A> {
           "invalid response from the service: " + mismatch.getMessage(),
           mismatch);
     }
-  }
-
-  private Result<Bytes> error(String code, Bytes body) {
-    if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
-      return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
-    }
-    details.setException(() -> ServiceErrors.received(code, body, services.types()));
-    return Result.failed(Failure.Kind.SERVICE_ERROR, code);
   }
 }

@@ -11,6 +11,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.MemberList;
 import io.kringle.Registration;
+import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -30,6 +31,7 @@ import io.kringle.entities.protocol.TypeReports;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadType;
@@ -55,7 +57,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   private static final int MIN_CONCURRENCY = 512;
 
   private final NodeContext context;
-  private final OutgoingCommands outgoing;
+  private final OutgoingRequests outgoing;
   private final Map<String, Registered> types = new ConcurrentHashMap<>();
 
   /** The meter cannot tell the total, because the application's registry may reset or drop it. */
@@ -63,7 +65,8 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
 
   LiveEntities(NodeContext context) {
     this.context = context;
-    outgoing = new OutgoingCommands(context.calls(), context.payloadTypes());
+    outgoing =
+        new OutgoingRequests(context.calls(), HeapShares.ENTITY_COMMANDS.bytes(), "commands");
   }
 
   @Override
@@ -88,6 +91,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
     PayloadType<R> replies = context.payloadTypes().of(type.replies());
     return key ->
         new LiveEntityRef<>(
+            context,
             outgoing,
             type.name(),
             Objects.requireNonNull(key, "the key is null"),

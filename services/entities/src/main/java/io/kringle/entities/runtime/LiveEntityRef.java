@@ -5,17 +5,27 @@ import io.kringle.EntityRef;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
+import io.kringle.entities.messages.EntityMessage.Handled;
+import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.OutgoingRequests;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Implements {@link EntityRef}: serializes commands and deserializes replies. */
 record LiveEntityRef<C, R>(
-    OutgoingCommands outgoing,
+    NodeContext node,
+    OutgoingRequests outgoing,
     String type,
     String key,
     PayloadType<C> commands,
@@ -23,28 +33,59 @@ record LiveEntityRef<C, R>(
     implements EntityRef<C, R> {
   @Override
   public KringleFuture<R> ask(C command, CallOptions options) {
-    return outgoing.calls.decode(send(command, true, options), replies, this::read);
+    return node.calls().decode(send(command, true, options), replies, this::read);
   }
 
   @Override
   public KringleFuture<Void> tell(C command, CallOptions options) {
-    return outgoing.calls.expose(send(command, false, options).onLoop().thenAccept(reply -> {}));
+    return node.calls().expose(send(command, false, options).onLoop().thenAccept(reply -> {}));
   }
 
   private KringleFuture<Optional<Bytes>> send(C command, boolean needsReply, CallOptions options) {
     Objects.requireNonNull(command, "the command is null");
-    return outgoing.calls.validating(
-        () -> {
-          try {
-            Bytes payload = EntityPayloads.limited("the command", commands.write(command));
-            return outgoing.send(
-                new EntityId(type, key),
-                new Command(payload, needsReply, options.idempotencyKey().orElse("")),
-                options.timeout());
-          } catch (EntityPayloads.TooLargeException large) {
-            return outgoing.calls.failed(ApiFailures.of(EntityPayloads.failure(large)));
-          }
+    return node.calls()
+        .validating(
+            () -> {
+              try {
+                Bytes payload = EntityPayloads.limited("the command", commands.write(command));
+                return send(
+                    new Command(payload, needsReply, options.idempotencyKey().orElse("")),
+                    options.timeout());
+              } catch (EntityPayloads.TooLargeException large) {
+                return node.calls().failed(ApiFailures.of(EntityPayloads.failure(large)));
+              }
+            });
+  }
+
+  private KringleFuture<Optional<Bytes>> send(Command command, Duration timeout) {
+    EntityId entity = new EntityId(type, key);
+    FailureDetails details = new FailureDetails();
+    long begun = node.calls().nanos();
+    return outgoing.send(
+        "entity",
+        new Lane(type + " entity", entity, timeout, true),
+        new OutgoingRequests.Charge(type, Optional.of(key), command.payload().size()),
+        failure ->
+            failure.kind() == Failure.Kind.OVERLOADED
+                ? KringleException.overloaded(failure.message(), OutgoingRequests.RETRY_AFTER)
+                : details.exception(failure),
+        (stack, done) -> {
+          Duration left = node.calls().timeLeft(begun, timeout);
+          return stack
+              .layer(EntitiesLayer.class)
+              .send(
+                  entity,
+                  command,
+                  left,
+                  outcome -> done.accept(outcome.then(handled -> reply(handled, details))));
         });
+  }
+
+  private Result<Optional<Bytes>> reply(Handled handled, FailureDetails details) {
+    return handled.isError()
+        ? details.serviceError(
+            handled.errorCode(), handled.reply().orElse(Bytes.EMPTY), node.payloadTypes())
+        : Result.ok(handled.reply());
   }
 
   private R read(Optional<Bytes> reply) {

@@ -9,8 +9,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.ServiceErrors;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.peers.protocol.OutgoingChannel;
@@ -55,17 +55,19 @@ record LiveChannel(
     }
     Bytes copy = Arguments.copy(payload);
     AtomicBoolean isCancelled = new AtomicBoolean();
-    ServiceErrors.Receiver errors = new ServiceErrors.Receiver(types);
+    FailureDetails details = new FailureDetails();
     KringleFuture<byte[]> call =
         calls.ask(
             name,
             Lane.NONE,
-            errors::exception,
+            details::exception,
             inOwner(
                 done ->
                     operation.start(
                         copy,
-                        new OutgoingChannel.Sender(isCancelled::get, errors::failed),
+                        new OutgoingChannel.Sender(
+                            isCancelled::get,
+                            (code, body) -> details.serviceError(code, body, types)),
                         result -> done.accept(result.map(b -> b.array().clone())))));
     calls.whenCancelled(call, () -> isCancelled.set(true));
     return call;
