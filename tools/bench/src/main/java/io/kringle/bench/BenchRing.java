@@ -48,16 +48,21 @@ final class BenchRing implements AutoCloseable {
     String id() {
       return process.firstLine();
     }
+
+    boolean leads(NodeInfo.Replica arc) {
+      return arc.leader().filter(id()::equals).isPresent();
+    }
   }
 
   /**
-   * Starts {@code nodes} nodes in the first of {@code slots} slots; only children get the role.
+   * Starts {@code nodes} nodes in the first of {@code slots} slots, and waits until every arc is
+   * fully replicated. Only children get the role.
    *
    * @param settings of all nodes, each as {@code name=value}
    */
   BenchRing(
       NodeRole role, String durability, int nodes, int slots, String security, String... settings)
-      throws IOException {
+      throws IOException, InterruptedException {
     this.role = role;
     this.durability = durability.toLowerCase(Locale.ROOT);
     this.slots = slots;
@@ -65,34 +70,23 @@ final class BenchRing implements AutoCloseable {
     this.settings = List.of(settings);
     this.directory = Files.createTempDirectory("kringle-bench");
     this.node = builder(settingsOf(0)).startAndWait();
-    for (int slot = 1; slot < nodes; slot++) {
-      add(slot);
+    boolean isReady = false;
+    try {
+      for (int slot = 1; slot < nodes; slot++) {
+        add(slot);
+      }
+      awaitReplicated();
+      isReady = true;
+    } finally {
+      if (!isReady) {
+        close();
+      }
     }
   }
 
-  interface Measurement {
-    /** Returns whether the targets, if any, were met. */
-    boolean run(BenchRing ring) throws IOException, InterruptedException;
-  }
-
-  /** Measures a new, fully replicated ring, and exits with code 1 if a target is missed. */
-  static void measure(
-      NodeRole role, String durability, int nodes, int slots, Measurement measurement)
+  static BenchRing ofThree(NodeRole role, String durability, String... settings)
       throws IOException, InterruptedException {
-    boolean holds;
-    try (BenchRing ring = new BenchRing(role, durability, nodes, slots, "open")) {
-      ring.awaitReplicated();
-      holds = measurement.run(ring);
-    }
-    if (!holds) {
-      System.exit(1);
-    }
-  }
-
-  /** Measures a ring of three nodes. */
-  static void measure(NodeRole role, String durability, Measurement measurement)
-      throws IOException, InterruptedException {
-    measure(role, durability, COPIES, COPIES, measurement);
+    return new BenchRing(role, durability, COPIES, COPIES, "open", settings);
   }
 
   private List<String> settingsOf(int slot) {
@@ -126,6 +120,12 @@ final class BenchRing implements AutoCloseable {
     Other other = new Other(slot, OtherProcess.start("io.kringle.bench.BenchNode", words));
     others.add(other);
     return other;
+  }
+
+  /** Starts a killed node again, and waits until it leads an arc. */
+  void restart(Other killed) throws IOException, InterruptedException {
+    Other restarted = add(killed.slot());
+    await(sample -> sample.stream().anyMatch(restarted::leads), SETTLE);
   }
 
   void kill(Other other) throws InterruptedException {
@@ -169,11 +169,11 @@ final class BenchRing implements AutoCloseable {
     return node.locate(key).await().replica();
   }
 
-  /** Returns the first keys whose replica group meets a condition. */
-  List<String> keys(int count, Predicate<NodeInfo.Replica> condition) {
+  /** Returns the first keys whose replica group, behind a prefix, meets a condition. */
+  List<String> keys(String prefix, int count, Predicate<NodeInfo.Replica> condition) {
     return Stream.iterate(0, number -> number + 1)
         .map(number -> "key-" + number)
-        .filter(key -> condition.test(locate(key)))
+        .filter(key -> condition.test(locate(prefix + key)))
         .limit(count)
         .toList();
   }
@@ -192,6 +192,16 @@ final class BenchRing implements AutoCloseable {
       throws InterruptedException {
     CompletionStage<?> onLoop = node.describe().onLoop();
     return Load.closedLoop(inFlight, length, onLoop::thenRun, operation).requireSuccess();
+  }
+
+  /** Returns the sum of a node's metrics whose lines have a prefix. */
+  static long metric(Kringle node, String prefix) {
+    return node.metrics()
+        .await()
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   void awaitReplicated() throws InterruptedException {

@@ -68,23 +68,22 @@ final class BlobBenchmark {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BlobBenchmark benchmark = new BlobBenchmark(options);
     int rate = options.number("mb-per-second");
-    boolean holds = true;
-    for (String what : options.texts("what")) {
-      holds &=
-          switch (what) {
-            case "limited" -> benchmark.distribute(rate);
-            case "unlimited" -> benchmark.distribute(0);
-            case "large" -> benchmark.large(rate);
-            case "many" -> benchmark.many();
-            default -> throw new IllegalArgumentException("unknown measurement: " + what);
-          };
-    }
-    if (!holds) {
-      System.exit(1);
-    }
+    boolean holds =
+        options.runParts(
+            "what",
+            Map.of(
+                "limited",
+                () -> benchmark.distribute(rate),
+                "unlimited",
+                () -> benchmark.distribute(0),
+                "large",
+                () -> benchmark.large(rate),
+                "many",
+                benchmark::many));
+    System.exit(holds ? 0 : 1);
   }
 
-  private BenchRing ring(int nodes, int rate) throws IOException {
+  private BenchRing ring(int nodes, int rate) throws IOException, InterruptedException {
     return new BenchRing(
         NodeRole.PLAIN,
         options.text("durability"),
@@ -114,7 +113,7 @@ final class BlobBenchmark {
   private boolean distribute(int rate) throws IOException, InterruptedException {
     Map<String, List<Round>> results = new TreeMap<>();
     try (BenchRing ring = ring(options.number("receivers") + 1, rate)) {
-      ring.awaitReplicated();
+
       for (int round = 0; round < options.number("rounds"); round++) {
         Path file = randomFile(ring, options.number("mb"));
         placeOn(ring.node(), file);
@@ -223,7 +222,7 @@ final class BlobBenchmark {
   /** Compares the put of a tiny blob in an empty ring with one among many blobs. */
   private boolean many() throws IOException, InterruptedException {
     try (BenchRing ring = ring(BenchRing.COPIES, 0)) {
-      ring.awaitReplicated();
+
       KringleBlobs blobs = ring.node().blobs();
       // The first rounds warm up the JIT compiler.
       IntStream.range(0, 4).forEach(round -> medianPutMillis(blobs));
@@ -266,7 +265,7 @@ final class BlobBenchmark {
 
   private boolean large(int rate) throws IOException, InterruptedException {
     try (BenchRing ring = ring(BenchRing.COPIES, rate)) {
-      ring.awaitReplicated();
+
       Path file = randomFile(ring, options.number("large-mb"));
       int perSecond = options.number("puts-per-second");
       IntFunction<CompletionStage<?>> put =

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,24 +55,23 @@ public final class CacheBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    BenchRing.measure(
-        NodeRole.CACHE_READER,
-        options.text("durability"),
-        ring -> {
-          CacheBenchmark benchmark = new CacheBenchmark(ring);
-          boolean holds = true;
-          for (String part : options.texts("parts")) {
-            holds &=
-                switch (part) {
-                  case "hit-rate" -> benchmark.hitRates();
-                  case "fill" -> benchmark.fill();
-                  case "miss" -> benchmark.miss();
-                  case "near" -> benchmark.near();
-                  default -> throw new IllegalArgumentException("there is no part " + part);
-                };
-          }
-          return holds;
-        });
+    boolean holds;
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.CACHE_READER, options.text("durability"))) {
+      CacheBenchmark benchmark = new CacheBenchmark(ring);
+      holds =
+          options.runParts(
+              "parts",
+              Map.of(
+                  "hit-rate",
+                  benchmark::hitRates,
+                  "fill",
+                  benchmark::fill,
+                  "miss",
+                  benchmark::miss,
+                  "near",
+                  benchmark::near));
+    }
+    System.exit(holds ? 0 : 1);
   }
 
   private record Handle(KringleCache<byte[]> cache) implements CacheRounds.Subject {
@@ -120,14 +120,7 @@ public final class CacheBenchmark {
   }
 
   private boolean fill() throws IOException, InterruptedException {
-    long budget =
-        node.metrics()
-            .await()
-            .lines()
-            .filter(line -> line.startsWith("kringle_caches_budget_bytes "))
-            .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
-            .findFirst()
-            .orElseThrow();
+    long budget = BenchRing.metric(node, "kringle_caches_budget_bytes ");
     Handle cache = handle("fill", CacheOptions.DEFAULT);
     boolean holds = true;
     for (int valueBytes : CacheRounds.VALUE_BYTES) {

@@ -12,7 +12,6 @@ import io.kringle.bench.measure.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -54,15 +53,14 @@ public final class CallBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    BenchRing.measure(
-        NodeRole.SERVER,
-        "memory",
-        ring -> {
-          CallBenchmark benchmark = new CallBenchmark(ring, options);
-          benchmark.echo(ON_LOOP);
-          benchmark.echo(ON_THREAD);
-          return benchmark.overload();
-        });
+    boolean holds;
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.SERVER, "memory")) {
+      CallBenchmark benchmark = new CallBenchmark(ring, options);
+      benchmark.echo(ON_LOOP);
+      benchmark.echo(ON_THREAD);
+      holds = benchmark.overload();
+    }
+    System.exit(holds ? 0 : 1);
   }
 
   static void serve(Kringle node) {
@@ -100,7 +98,7 @@ public final class CallBenchmark {
   }
 
   private boolean overload() throws IOException, InterruptedException {
-    List<String> keys = ring.keys(KEYS, replica -> replica.leader().equals(Optional.of(server)));
+    List<String> keys = ring.keys("", KEYS, ring.others().get(0)::leads);
     KringleService<String, String> service = busyService(ring.node());
     IntFunction<CompletionStage<?>> call =
         number ->

@@ -14,18 +14,16 @@ import io.kringle.KringleFuture;
 import io.kringle.Update;
 import io.kringle.bench.measure.EchoActors;
 import io.kringle.bench.measure.Load;
-import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
-import io.kringle.bench.measure.Rounds;
+import io.kringle.bench.measure.RoundPair;
 import io.kringle.entities.ActorEntity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -62,14 +60,7 @@ public final class EntityBenchmark {
     this.ring = ring;
     this.node = ring.node();
     this.options = options;
-    this.keys = IntStream.range(0, options.number("keys")).mapToObj(DiskBenchmark::key).toList();
-  }
-
-  /** An operation, and that with which it is compared. */
-  private record Pair(Measured subject, Measured reference) {
-    double ratio() {
-      return subject.rate() / reference.rate();
-    }
+    this.keys = IntStream.range(0, options.number("keys")).mapToObj(RandomRecords::key).toList();
   }
 
   @SuppressWarnings("ArrayRecordComponent") // Justification: messages are never compared.
@@ -87,25 +78,19 @@ public final class EntityBenchmark {
   public static boolean run(String[] given, Optional<EchoActors.Starter> akka)
       throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    boolean holds = true;
-    try (BenchRing ring =
-        new BenchRing(NodeRole.ENTITY_HOST, "os", BenchRing.COPIES, BenchRing.COPIES, "open")) {
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.ENTITY_HOST, "os")) {
       host(ring.node());
-      ring.awaitReplicated();
       EntityBenchmark benchmark = new EntityBenchmark(ring, options);
-      for (String part : options.texts("parts")) {
-        holds &=
-            switch (part) {
-              case "actors" -> benchmark.measureActors(akka);
-              case "durable" -> benchmark.measureDurable();
-              case "kill" -> benchmark.measureKills();
-              default ->
-                  throw new IllegalArgumentException(
-                      "--parts must be actors, durable or kill: " + part);
-            };
-      }
+      return options.runParts(
+          "parts",
+          Map.of(
+              "actors",
+              () -> benchmark.measureActors(akka),
+              "durable",
+              benchmark::measureDurable,
+              "kill",
+              benchmark::measureKills));
     }
-    return holds;
   }
 
   static void host(Kringle node) {
@@ -146,14 +131,16 @@ public final class EntityBenchmark {
     try (EchoActors akka = starter.get().start()) {
       Load.preload(keys.size(), number -> akka.ask(keys.get(number), value()));
       Load.preload(keys.size(), number -> actors.ref(keys.get(number)).ask(value()));
-      List<Pair> rounds =
-          afterWarmUp(
+      List<RoundPair> rounds =
+          options.afterWarmUp(
               "actor-warm-up",
               () ->
-                  new Pair(
-                      drive(() -> actors.ref(randomKey()).ask(value())),
-                      driveOnThreads(() -> akka.ask(randomKey(), value())).requireSuccess()));
-      return compare("ask akka-version=" + akka.version(), "akka", rounds, AKKA_TARGET);
+                  new RoundPair(
+                      options.drive(node, () -> actors.ref(randomKey()).ask(value())),
+                      options
+                          .driveOnThreads(() -> akka.ask(randomKey(), value()))
+                          .requireSuccess()));
+      return RoundPair.compare("ask akka-version=" + akka.version(), "akka", rounds, AKKA_TARGET);
     }
   }
 
@@ -161,26 +148,29 @@ public final class EntityBenchmark {
     Entities<byte[], byte[]> registers = node.entities().of(REGISTER);
     Load.preload(keys.size(), number -> node.store().put(keys.get(number), value()));
     Load.preload(keys.size(), number -> registers.ref(keys.get(number)).ask(value()));
-    List<Pair> spread =
-        afterWarmUp(
+    List<RoundPair> spread =
+        options.afterWarmUp(
             "durable-warm-up",
             () ->
-                new Pair(
-                    drive(() -> registers.ref(randomKey()).ask(value())),
-                    drive(() -> node.store().put(randomKey(), value()))));
-    boolean holds = compare("command", "put", spread, PUT_TARGET);
+                new RoundPair(
+                    options.drive(node, () -> registers.ref(randomKey()).ask(value())),
+                    options.drive(node, () -> node.store().put(randomKey(), value()))));
+    boolean holds = RoundPair.compare("command", "put", spread, PUT_TARGET);
 
     BenchRing.Other leader = ring.others().get(0);
-    EntityRef<byte[], byte[]> one = registers.ref(ledBy(leader, REGISTER.storePrefix(), 1).get(0));
-    String key = ledBy(leader, "", 1).get(0);
-    List<Pair> contended =
-        afterWarmUp(
+    EntityRef<byte[], byte[]> one =
+        registers.ref(ring.keys(REGISTER.storePrefix(), 1, leader::leads).get(0));
+    String key = ring.keys("", 1, leader::leads).get(0);
+    // A contended update may give up, so its failures are only counted.
+    List<RoundPair> contended =
+        options.afterWarmUp(
             "durable-warm-up",
             () ->
-                new Pair(
-                    drive(() -> one.ask(value())),
-                    driveOnThreads(() -> node.store().update(key, old -> Update.set(value())))));
-    return compare("one-entity", "update", contended, UPDATE_TARGET) && holds;
+                new RoundPair(
+                    options.drive(node, () -> one.ask(value())),
+                    options.driveOnThreads(
+                        () -> node.store().update(key, old -> Update.set(value())))));
+    return RoundPair.compare("one-entity", "update", contended, UPDATE_TARGET) && holds;
   }
 
   private boolean measureKills() throws IOException, InterruptedException {
@@ -188,10 +178,7 @@ public final class EntityBenchmark {
     for (int round = 0; round < options.number("kills"); round++) {
       BenchRing.Other victim = ring.others().get(0);
       pauses.add(kill(victim));
-      Optional<String> restarted = Optional.of(ring.add(victim.slot()).id());
-      ring.await(
-          sample -> sample.stream().anyMatch(each -> each.leader().equals(restarted)),
-          BenchRing.SETTLE);
+      ring.restart(victim);
     }
     pauses.sort(null);
     long worst = pauses.get(pauses.size() - 1);
@@ -204,11 +191,11 @@ public final class EntityBenchmark {
   /** Returns the milliseconds until some durable entities and an actor of a node reply again. */
   private long kill(BenchRing.Other victim) throws InterruptedException {
     List<EntityRef<Long, Long>> counters =
-        ledBy(victim, COUNTER.storePrefix(), KILLED_ENTITIES).stream()
+        ring.keys(COUNTER.storePrefix(), KILLED_ENTITIES, victim::leads).stream()
             .map(node.entities().of(COUNTER)::ref)
             .toList();
     EntityRef<byte[], byte[]> actor =
-        node.entities().of(ECHO).ref(ledBy(victim, ECHO.storePrefix(), 1).get(0));
+        node.entities().of(ECHO).ref(ring.keys(ECHO.storePrefix(), 1, victim::leads).get(0));
     List<Long> expected = increment(counters).stream().map(count -> count + 1).toList();
     actor.ask(value()).await();
 
@@ -233,50 +220,11 @@ public final class EntityBenchmark {
     return replies.stream().map(KringleFuture::await).toList();
   }
 
-  /** Returns keys whose records, which have a prefix before them, a node leads. */
-  private List<String> ledBy(BenchRing.Other leader, String prefix, int count) {
-    return IntStream.iterate(0, number -> number + 1)
-        .mapToObj(number -> "key-" + number)
-        .filter(key -> ring.locate(prefix + key).leader().equals(Optional.of(leader.id())))
-        .limit(count)
-        .toList();
-  }
-
   private String randomKey() {
     return keys.get(ThreadLocalRandom.current().nextInt(keys.size()));
   }
 
   private static byte[] value() {
-    return DiskBenchmark.randomValue(Load.PAYLOAD);
-  }
-
-  private List<Pair> afterWarmUp(String option, Rounds.Round<Pair> round)
-      throws InterruptedException {
-    Rounds.run(options.number(option), round);
-    return Rounds.run(options.number("rounds"), round);
-  }
-
-  private Measured drive(Supplier<CompletionStage<?>> operation) throws InterruptedException {
-    return ring.drive(options.number("in-flight"), options.millis("millis"), operation);
-  }
-
-  /** Counts failures instead of throwing, because a contended update may give up. */
-  private Measured driveOnThreads(Supplier<CompletionStage<?>> operation)
-      throws InterruptedException {
-    return Load.closedLoop(
-        options.number("in-flight"), options.millis("millis"), Load.THREADS, operation);
-  }
-
-  private static boolean compare(String what, String other, List<Pair> rounds, double target) {
-    Pair median = Rounds.sortForMedian(rounds, Pair::ratio);
-    Measured reference = median.reference();
-    return new ResultLine()
-        .add("what=%s", what)
-        .add(median.subject())
-        .add("%s=%.0f/s %s-p99-us=%.1f", other, reference.rate(), other, reference.micros(99))
-        .add("%s-cpu-us=%.1f", other, reference.processorMicros())
-        .add("%s-failures=%d", other, reference.failures())
-        .add("ratio=%.2f target=%.2f", median.ratio(), target)
-        .printVerdict(median.ratio() >= target);
+    return RandomRecords.value(Load.PAYLOAD);
   }
 }

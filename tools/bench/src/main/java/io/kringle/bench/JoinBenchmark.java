@@ -43,12 +43,12 @@ public final class JoinBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    BenchRing.measure(
-        NodeRole.PLAIN,
-        options.text("durability"),
-        NODES,
-        NODES + 1,
-        ring -> new JoinBenchmark(ring, options).measure());
+    boolean holds;
+    try (BenchRing ring =
+        new BenchRing(NodeRole.PLAIN, options.text("durability"), NODES, NODES + 1, "open")) {
+      holds = new JoinBenchmark(ring, options).measure();
+    }
+    System.exit(holds ? 0 : 1);
   }
 
   private boolean measure() throws InterruptedException, IOException {
@@ -100,9 +100,7 @@ public final class JoinBenchmark {
         sample.stream()
             .filter(each -> each.members().stream().anyMatch(m -> m.id().equals(joiner.id())))
             .count();
-    boolean leads =
-        sample.stream().anyMatch(each -> each.leader().filter(joiner.id()::equals).isPresent());
-    return leads && member >= SHARE * sample.size();
+    return sample.stream().anyMatch(joiner::leads) && member >= SHARE * sample.size();
   }
 
   private boolean print(List<Round> rounds) {

@@ -45,15 +45,14 @@ public final class LeaseBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    BenchRing.measure(
-        NodeRole.LEASE_HOLDER,
-        options.text("durability"),
-        ring -> {
-          LeaseBenchmark benchmark = new LeaseBenchmark(ring, options);
-          List<Boolean> verdicts =
-              List.of(benchmark.latency(), benchmark.processorTime(), benchmark.kill());
-          return !verdicts.contains(false);
-        });
+    boolean holds;
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.LEASE_HOLDER, options.text("durability"))) {
+      LeaseBenchmark benchmark = new LeaseBenchmark(ring, options);
+      holds =
+          !List.of(benchmark.latency(), benchmark.processorTime(), benchmark.kill())
+              .contains(false);
+    }
+    System.exit(holds ? 0 : 1);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.kringle.bench;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,25 +104,13 @@ final class ScaleHost {
           long began = System.nanoTime();
           worker.work(length);
           long rate = Math.round((frames(worker) - before) * 1e9 / (System.nanoTime() - began));
-          long connections = metric(worker, "kringle_transport_connections");
+          long connections = BenchRing.metric(worker.node(), "kringle_transport_connections");
           figures.node(Map.of("messages-per-second", rate, "connections", connections));
         });
   }
 
   private static long frames(ScaleWorker worker) {
-    return metric(worker, "kringle_transport_frames_");
-  }
-
-  /** Returns the sum of a node's metrics whose names have a prefix. */
-  private static long metric(ScaleWorker worker, String prefix) {
-    return worker
-        .node()
-        .metrics()
-        .await()
-        .lines()
-        .filter(line -> line.startsWith(prefix))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
+    return BenchRing.metric(worker.node(), "kringle_transport_frames_");
   }
 
   private long unhealthy() {
@@ -138,7 +127,7 @@ final class ScaleHost {
   private static void await(BooleanSupplier condition) {
     long deadline = System.nanoTime() + MAX_WAIT.toNanos();
     while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
-      ScaleWorker.pause(POLL_INTERVAL.toNanos());
+      Load.pause(POLL_INTERVAL);
     }
   }
 

@@ -5,7 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.StoreChange;
-import io.kringle.testkit.Pause;
+import io.kringle.bench.measure.Load;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -79,21 +79,12 @@ final class ScaleWorker {
     for (long next = System.nanoTime(); System.nanoTime() < end; ) {
       round(name + "-" + ++round);
       next += ROUND.toNanos();
-      pause(Math.max(0, Math.min(next, end) - System.nanoTime()));
+      Load.pause(Duration.ofNanos(Math.max(0, Math.min(next, end) - System.nanoTime())));
     }
   }
 
   private static void pauseWithinRound() {
-    pause(ThreadLocalRandom.current().nextLong(ROUND.toNanos()));
-  }
-
-  static void pause(long nanos) {
-    try {
-      Pause.of(Duration.ofNanos(nanos));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("the benchmark was interrupted", interrupted);
-    }
+    Load.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(ROUND.toNanos())));
   }
 
   private void round(String item) {

@@ -17,7 +17,9 @@ final class SlowDisk {
     String name = System.getenv(VARIABLE);
     if (name == null || System.getenv("LD_PRELOAD") == null) {
       throw new IllegalStateException(
-          "LD_PRELOAD or " + VARIABLE + " is not set; start this benchmark with tools/bench/run");
+          "LD_PRELOAD or "
+              + VARIABLE
+              + " is not set; start this benchmark with tools/bench/run disk");
     }
     flag = Path.of(name);
   }

@@ -8,7 +8,9 @@ import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.RoundPair;
 import io.kringle.bench.measure.Rounds;
+import io.kringle.bench.measure.WrittenBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,19 +20,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Measures the store's operations through the Java API of a member or a client, at each durability
- * and number of keys. The operations take turns, and the median round of each counts. Besides
- * {@code get}, {@code put} and the conditional {@code update} of many keys, there are {@code
- * increment} and {@code contend}, which update one key, and a {@code scan} of ten keys.
+ * Measures the store, and exits with code 1 if a target is missed.
+ *
+ * <p>The part {@code operations} measures the operations through the Java API of a member or a
+ * client, at each durability and number of keys. The operations take turns, and the median round of
+ * each counts. Besides {@code get}, {@code put} and the conditional {@code update} of many keys,
+ * there are {@code increment} and {@code contend}, which update one key, and a {@code scan} of ten
+ * keys.
  *
  * <p>With {@code --client one-address}, a client that can dial only one member takes turns with a
  * direct client, and must reach {@value #ONE_ADDRESS_TARGET} of its rate.
+ *
+ * <p>The parts {@code cached} and {@code uncached} measure what the disk costs. The first uses few
+ * records. It compares puts at the default durability with puts in memory, and both gets and puts
+ * with {@code --baseline GETS,PUTS}, the rates that another build has reached on the same machine.
+ * The second runs an {@link UncachedLoad}.
  */
 public final class StoreBenchmark {
   private static final String DEFAULTS =
       "--durability memory,os,fsync --what get,put,update --in-flight 1,16,64 --warm-up 1"
           + " --rounds 3 --millis 1500 --keys 10000 --value-bytes 100 --nodes 3 --client false"
-          + " --security open";
+          + " --security open --parts operations --baseline 0,0 --records 1000000 --cache-mib 32"
+          + " --memtable-mib 16 --insert-seconds 240";
 
   /** A prime, so that all keys take turns, in an order that no cache foresees. */
   private static final int STRIDE = 7_919;
@@ -40,6 +51,7 @@ public final class StoreBenchmark {
 
   private static final int SCANNED = 10;
   private static final double ONE_ADDRESS_TARGET = 0.6;
+  private static final double MEMORY_TARGET = 0.5;
 
   private final Kringle node;
   private final KringleStore store;
@@ -57,6 +69,21 @@ public final class StoreBenchmark {
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
+    boolean holds =
+        options.runParts(
+            "parts",
+            Map.of(
+                "operations",
+                () -> measureOperations(options),
+                "cached",
+                () -> measureCached(options),
+                "uncached",
+                () -> UncachedLoad.measure(options)));
+    System.exit(holds ? 0 : 1);
+  }
+
+  private static boolean measureOperations(BenchOptions options)
+      throws IOException, InterruptedException {
     boolean hasOneAddress = options.text("client").equals("one-address");
     if (hasOneAddress) {
       PrivateName.install();
@@ -66,7 +93,7 @@ public final class StoreBenchmark {
     String security = options.text("security");
     for (String durability : options.texts("durability")) {
       try (BenchRing ring = new BenchRing(NodeRole.PLAIN, durability, nodes, nodes, security)) {
-        ring.awaitReplicated();
+
         if (hasOneAddress) {
           holds &= compareWithOneAddress(ring, options, durability);
         } else if (Boolean.parseBoolean(options.text("client"))) {
@@ -78,9 +105,62 @@ public final class StoreBenchmark {
         }
       }
     }
-    if (!holds) {
-      System.exit(1);
+    return holds;
+  }
+
+  private record CachedRound(Measured get, RoundPair puts, long writtenBytes) {}
+
+  /** The two rings take turns, so that they share the state of the machine. */
+  private static boolean measureCached(BenchOptions options)
+      throws IOException, InterruptedException {
+    List<CachedRound> rounds;
+    try (BenchRing onDisk = BenchRing.ofThree(NodeRole.PLAIN, "os");
+        BenchRing inMemory = BenchRing.ofThree(NodeRole.PLAIN, "memory")) {
+      RandomRecords.preload(onDisk.node());
+      RandomRecords.preload(inMemory.node());
+      rounds =
+          options.afterWarmUp(
+              "warm-up", () -> cachedRound(options, onDisk.node(), inMemory.node()));
     }
+    Measured get = Rounds.sortForMedian(rounds, round -> round.get().rate()).get();
+    Measured put =
+        Rounds.sortForMedian(rounds, round -> round.puts().subject().rate()).puts().subject();
+    List<Integer> baseline = options.numbers("baseline");
+    boolean holds =
+        new ResultLine().add("what=cached-get").printAgainstBaseline(get, baseline.get(0));
+    holds &= new ResultLine().add("what=cached-put").printAgainstBaseline(put, baseline.get(1));
+    RandomRecords.printAmplification(
+        "cached-put",
+        rounds.stream().mapToLong(CachedRound::writtenBytes).sum(),
+        rounds.stream().mapToLong(round -> round.puts().subject().count()).sum(),
+        Load.PAYLOAD);
+    RoundPair median = RoundPair.median(rounds.stream().map(CachedRound::puts).toList());
+    return new ResultLine()
+            .add("what=cached-put os=%.0f/s", median.subject().rate())
+            .add("memory=%.0f/s", median.reference().rate())
+            .add("os-cpu-us=%.1f", median.subject().processorMicros())
+            .add("memory-cpu-us=%.1f", median.reference().processorMicros())
+            .add("ratio=%.2f target=%.1f", median.ratio(), MEMORY_TARGET)
+            .printVerdict(median.ratio() >= MEMORY_TARGET)
+        && holds;
+  }
+
+  private static CachedRound cachedRound(BenchOptions options, Kringle onDisk, Kringle inMemory)
+      throws InterruptedException {
+    Measured get = saturate(options, onDisk, () -> onDisk.store().get(RandomRecords.randomKey()));
+    long before = WrittenBytes.total();
+    Measured put = saturate(options, onDisk, () -> RandomRecords.put(onDisk));
+    long written = WrittenBytes.total() - before;
+    return new CachedRound(
+        get,
+        new RoundPair(put, saturate(options, inMemory, () -> RandomRecords.put(inMemory))),
+        written);
+  }
+
+  private static Measured saturate(
+      BenchOptions options, Kringle node, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
+    return BenchRing.drive(node, Load.SATURATING, options.millis("millis"), operation);
   }
 
   /** The entry is a member in a child process, where the members' name still resolves. */

@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -40,12 +39,12 @@ public final class TakeoverBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     int nodes = options.number("nodes");
-    BenchRing.measure(
-        NodeRole.PLAIN,
-        options.text("durability"),
-        nodes,
-        nodes,
-        ring -> new TakeoverBenchmark(ring, options).measure());
+    boolean holds;
+    try (BenchRing ring =
+        new BenchRing(NodeRole.PLAIN, options.text("durability"), nodes, nodes, "open")) {
+      holds = new TakeoverBenchmark(ring, options).measure();
+    }
+    System.exit(holds ? 0 : 1);
   }
 
   private boolean measure() throws InterruptedException, IOException {
@@ -103,10 +102,7 @@ public final class TakeoverBenchmark {
         sum(LostWriteProbe::missing) - missingBefore,
         sum(LostWriteProbe::failed) - failedBefore,
         Machine.load());
-    ring.add(victim.slot());
-    ring.await(
-        sample -> sample.stream().anyMatch(each -> isLedBy(each.leader(), victim)),
-        BenchRing.SETTLE);
+    ring.restart(victim);
     takeLongest();
     return pause;
   }
@@ -125,10 +121,6 @@ public final class TakeoverBenchmark {
   }
 
   private long leads(BenchRing.Other other) {
-    return ring.sample().stream().limit(KEYS).filter(each -> isLedBy(each.leader(), other)).count();
-  }
-
-  private static boolean isLedBy(Optional<String> leader, BenchRing.Other other) {
-    return leader.filter(other.id()::equals).isPresent();
+    return ring.sample().stream().limit(KEYS).filter(other::leads).count();
   }
 }

@@ -56,10 +56,9 @@ public final class TaskBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {
-      BenchRing.measure(
-          role(options),
-          durability,
-          ring -> new TaskBenchmark(ring, options, durability).measure());
+      try (BenchRing ring = BenchRing.ofThree(role(options), durability)) {
+        new TaskBenchmark(ring, options, durability).measure();
+      }
     }
   }
 
@@ -85,7 +84,7 @@ public final class TaskBenchmark {
   /** {@code done} lasts until the last outcome is recorded; its latencies are enqueue to start. */
   private record Round(Measured put, Measured published, Measured enqueued, Measured done) {}
 
-  private boolean measure() throws InterruptedException {
+  private void measure() throws InterruptedException {
     if (yardsticks) {
       TopicBenchmark.subscribe(ring.node(), 1);
     }
@@ -102,7 +101,6 @@ public final class TaskBenchmark {
     if (options.number("waiting") > 0) {
       measureBehindBacklog(levels.get(levels.size() - 1), median.rate());
     }
-    return true;
   }
 
   /** The workers run old tasks while new ones are enqueued, so the two rates differ. */

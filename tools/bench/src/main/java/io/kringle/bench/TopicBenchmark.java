@@ -49,16 +49,15 @@ public final class TopicBenchmark {
     this.durability = durability;
     this.topics = names(options.number("topics"));
     var group = ring.locate(TOPIC).number();
-    this.keys = ring.keys(KEYS, replica -> replica.number().equals(group));
+    this.keys = ring.keys("", KEYS, replica -> replica.number().equals(group));
   }
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {
-      BenchRing.measure(
-          NodeRole.SUBSCRIBER,
-          durability,
-          ring -> new TopicBenchmark(ring, options, durability).measure());
+      try (BenchRing ring = BenchRing.ofThree(NodeRole.SUBSCRIBER, durability)) {
+        new TopicBenchmark(ring, options, durability).measure();
+      }
     }
   }
 
@@ -90,7 +89,7 @@ public final class TopicBenchmark {
     }
   }
 
-  private boolean measure() throws IOException, InterruptedException {
+  private void measure() throws IOException, InterruptedException {
     subscribe(ring.node(), topics.size());
     for (BenchRing.Other other : ring.others()) {
       other.process().ask(Integer.toString(topics.size()));
@@ -103,7 +102,6 @@ public final class TopicBenchmark {
     for (int inFlight : options.numbers("in-flight")) {
       print(inFlight, Rounds.run(options.number("rounds"), () -> round(inFlight)));
     }
-    return true;
   }
 
   private Round round(int inFlight) throws InterruptedException {

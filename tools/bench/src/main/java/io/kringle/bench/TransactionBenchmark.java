@@ -7,17 +7,18 @@ import io.kringle.bench.measure.Bank;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.RoundPair;
 import io.kringle.bench.measure.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
  *
  * <p>The part {@code os} compares transfers with puts, and a transaction on one key with an update,
  * and then lets many callers compete for few accounts. Its gets and puts are those of {@link
- * DiskBenchmark}, so either benchmark of another build can provide {@code --baseline GETS,PUTS}.
- * The part {@code fsync} compares transfers with those of etcd.
+ * StoreBenchmark}'s part {@code cached}, so either benchmark of another build can provide {@code
+ * --baseline GETS,PUTS}. The part {@code fsync} compares transfers with those of etcd.
  */
 public final class TransactionBenchmark {
   private static final String DEFAULTS =
@@ -48,14 +49,7 @@ public final class TransactionBenchmark {
     this.accounts = options.number("accounts");
   }
 
-  /** An operation, and that with which it is compared. */
-  private record Pair(Measured subject, Measured reference) {
-    double ratio() {
-      return subject.rate() / reference.rate();
-    }
-  }
-
-  private record Round(Measured get, Pair transferAndPut, Pair oneKeyAndUpdate) {}
+  private record Round(Measured get, RoundPair transferAndPut, RoundPair oneKeyAndUpdate) {}
 
   private record RingBank(KringleStore store) implements Bank {
     @Override
@@ -92,24 +86,16 @@ public final class TransactionBenchmark {
       throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     TransactionBenchmark benchmark = new TransactionBenchmark(options);
-    boolean holds = true;
-    for (String part : options.texts("parts")) {
-      holds &=
-          switch (part) {
-            case "os" -> benchmark.measureOs();
-            case "fsync" -> benchmark.measureFsync(etcd);
-            default -> throw new IllegalArgumentException("--parts must be os or fsync: " + part);
-          };
-    }
-    return holds;
+    return options.runParts(
+        "parts", Map.of("os", benchmark::measureOs, "fsync", () -> benchmark.measureFsync(etcd)));
   }
 
   private boolean measureOs() throws IOException, InterruptedException {
-    try (BenchRing ring = DiskBenchmark.ring("os")) {
-      DiskBenchmark.preload(ring);
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.PLAIN, "os")) {
+      RandomRecords.preload(ring.node());
       Bank bank = new RingBank(ring.node().store());
       bank.open(accounts);
-      List<Round> rounds = afterWarmUp(() -> round(ring, bank));
+      List<Round> rounds = options.afterWarmUp("warm-up", () -> round(ring, bank));
       bank.checkTotal(accounts);
       boolean holds = print(rounds);
       return contend(bank) && holds;
@@ -118,35 +104,37 @@ public final class TransactionBenchmark {
 
   private Round round(BenchRing ring, Bank bank) throws InterruptedException {
     KringleStore store = ring.node().store();
-    Measured get = drive(ring, () -> store.get(DiskBenchmark.randomKey()));
-    Measured put = drive(ring, () -> DiskBenchmark.put(ring.node()));
-    Measured transfer = drive(ring, () -> bank.transferAtRandom(accounts));
+    Measured get = options.drive(ring.node(), () -> store.get(RandomRecords.randomKey()));
+    Measured put = options.drive(ring.node(), () -> RandomRecords.put(ring.node()));
+    Measured transfer = options.drive(ring.node(), () -> bank.transferAtRandom(accounts));
     Measured update =
-        drive(ring, () -> store.update(DiskBenchmark.randomKey(), TransactionBenchmark::change));
+        options.drive(
+            ring.node(),
+            () -> store.update(RandomRecords.randomKey(), TransactionBenchmark::change));
     Measured oneKey =
-        drive(
-            ring,
+        options.drive(
+            ring.node(),
             () -> {
-              String key = DiskBenchmark.randomKey();
+              String key = RandomRecords.randomKey();
               return store.transact(tx -> tx.update(key, TransactionBenchmark::change));
             });
-    return new Round(get, new Pair(transfer, put), new Pair(oneKey, update));
+    return new Round(get, new RoundPair(transfer, put), new RoundPair(oneKey, update));
   }
 
   private static Update<byte[]> change(Optional<byte[]> old) {
-    return Update.set(DiskBenchmark.randomValue(old.orElseThrow().length));
+    return Update.set(RandomRecords.value(old.orElseThrow().length));
   }
 
   private boolean print(List<Round> rounds) {
     List<Integer> baseline = options.numbers("baseline");
-    List<Pair> transfers = rounds.stream().map(Round::transferAndPut).toList();
+    List<RoundPair> transfers = rounds.stream().map(Round::transferAndPut).toList();
     Measured get = median(rounds.stream().map(Round::get));
-    Measured put = median(transfers.stream().map(Pair::reference));
-    boolean holds = DiskBenchmark.printAgainstBaseline("get", get, baseline.get(0));
-    holds &= DiskBenchmark.printAgainstBaseline("put", put, baseline.get(1));
-    holds &= compare("transfer", "put", transfers, PUT_TARGET);
-    List<Pair> oneKey = rounds.stream().map(Round::oneKeyAndUpdate).toList();
-    return compare("one-key", "update", oneKey, UPDATE_TARGET) && holds;
+    Measured put = median(transfers.stream().map(RoundPair::reference));
+    boolean holds = new ResultLine().add("what=get").printAgainstBaseline(get, baseline.get(0));
+    holds &= new ResultLine().add("what=put").printAgainstBaseline(put, baseline.get(1));
+    holds &= RoundPair.compare("transfer", "put", transfers, PUT_TARGET);
+    List<RoundPair> oneKey = rounds.stream().map(Round::oneKeyAndUpdate).toList();
+    return RoundPair.compare("one-key", "update", oneKey, UPDATE_TARGET) && holds;
   }
 
   /** Each caller is a loop of its own, so that one that starves cannot hide behind the others. */
@@ -189,56 +177,32 @@ public final class TransactionBenchmark {
       System.err.println("the part fsync needs etcd: install it, or set ETCD_SERVER to its path");
       return false;
     }
-    try (BenchRing ring = DiskBenchmark.ring("fsync");
+    try (BenchRing ring = BenchRing.ofThree(NodeRole.PLAIN, "fsync");
         Bank.Rival etcd = starter.get().start()) {
-      ring.awaitReplicated();
+
       Bank bank = new RingBank(ring.node().store());
       bank.open(accounts);
       etcd.open(accounts);
-      List<Pair> rounds =
-          afterWarmUp(
-              () -> new Pair(drive(ring, () -> bank.transferAtRandom(accounts)), drive(etcd)));
+      List<RoundPair> rounds =
+          options.afterWarmUp(
+              "warm-up",
+              () ->
+                  new RoundPair(
+                      options.drive(ring.node(), () -> bank.transferAtRandom(accounts)),
+                      options
+                          .driveOnThreads(() -> etcd.transferAtRandom(accounts))
+                          .requireSuccess()));
       bank.checkTotal(accounts);
       etcd.checkTotal(accounts);
       new ResultLine()
           .add("what=etcd-transfer version=%s", etcd.version())
-          .add(median(rounds.stream().map(Pair::reference)))
+          .add(median(rounds.stream().map(RoundPair::reference)))
           .printWithLoad();
-      return compare("fsync-transfer", "etcd", rounds, ETCD_TARGET);
+      return RoundPair.compare("fsync-transfer", "etcd", rounds, ETCD_TARGET);
     }
-  }
-
-  private <T> List<T> afterWarmUp(Rounds.Round<T> round) throws InterruptedException {
-    Rounds.run(options.number("warm-up"), round);
-    return Rounds.run(options.number("rounds"), round);
-  }
-
-  private Measured drive(BenchRing ring, Supplier<CompletionStage<?>> operation)
-      throws InterruptedException {
-    return ring.drive(options.number("in-flight"), options.millis("millis"), operation);
-  }
-
-  private Measured drive(Bank rival) throws InterruptedException {
-    return Load.closedLoop(
-            options.number("in-flight"),
-            options.millis("millis"),
-            Load.THREADS,
-            () -> rival.transferAtRandom(accounts))
-        .requireSuccess();
   }
 
   private static Measured median(Stream<Measured> rounds) {
     return Rounds.sortForMedian(new ArrayList<>(rounds.toList()), Measured::rate);
-  }
-
-  private static boolean compare(String what, String other, List<Pair> rounds, double target) {
-    Pair median = Rounds.sortForMedian(new ArrayList<>(rounds), Pair::ratio);
-    return new ResultLine()
-        .add("what=%s", what)
-        .add(median.subject())
-        .add("%s=%.0f/s", other, median.reference().rate())
-        .add("%s-cpu-us=%.1f", other, median.reference().processorMicros())
-        .add("ratio=%.2f target=%.2f", median.ratio(), target)
-        .printVerdict(median.ratio() >= target);
   }
 }

@@ -163,7 +163,8 @@ public final class Load {
     return openLoop(perSecond, operation, () -> Pause.of(length));
   }
 
-  private static void pause(Duration length) {
+  /** Waits on a thread that nothing is expected to interrupt. */
+  public static void pause(Duration length) {
     try {
       Pause.of(length);
     } catch (InterruptedException interrupt) {

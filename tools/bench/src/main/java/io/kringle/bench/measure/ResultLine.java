@@ -7,6 +7,8 @@ import java.util.Locale;
  * followed by {@code key=value} pairs.
  */
 public final class ResultLine {
+  private static final double BASELINE_TARGET = 0.95;
+
   private final StringBuilder line = new StringBuilder("result");
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
@@ -34,5 +36,17 @@ public final class ResultLine {
   public boolean printVerdict(boolean holds) {
     add("holds=%b", holds).printWithLoad();
     return holds;
+  }
+
+  /** Prints a round, and returns whether it keeps up with the rate of another build, if not 0. */
+  public boolean printAgainstBaseline(Measured round, int baseline) {
+    add(round);
+    if (baseline == 0) {
+      printWithLoad();
+      return true;
+    }
+    double ratio = round.rate() / baseline;
+    return add("baseline=%d ratio=%.2f target=%.2f", baseline, ratio, BASELINE_TARGET)
+        .printVerdict(ratio >= BASELINE_TARGET);
   }
 }

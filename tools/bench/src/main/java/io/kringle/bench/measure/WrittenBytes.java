@@ -1,8 +1,10 @@
 package io.kringle.bench.measure;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -15,16 +17,24 @@ public final class WrittenBytes {
   private WrittenBytes() {}
 
   /** Returns the total. Two readings compare only if no child exited in between. */
-  public static long total() throws IOException {
+  public static long total() {
     ProcessHandle self = ProcessHandle.current();
     long total = 0;
     for (ProcessHandle process : Stream.concat(Stream.of(self), self.children()).toList()) {
-      for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))) {
+      for (String line : lines(process)) {
         if (line.startsWith(FIELD)) {
           total += Long.parseLong(line.substring(FIELD.length()));
         }
       }
     }
     return total;
+  }
+
+  private static List<String> lines(ProcessHandle process) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 }

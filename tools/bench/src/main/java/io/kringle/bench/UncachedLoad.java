@@ -18,11 +18,11 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Measures gets and overwrites of far more records than fit in the cache, by a client. Rounds on
- * the fast disk alternate with rounds on a {@link SlowDisk}. Meanwhile a second client probes the
- * latency of operations that need no disk read.
+ * Runs the gets and overwrites with which a client uses far more records than fit in the cache.
+ * Rounds on the fast disk alternate with rounds on a {@link SlowDisk}. Meanwhile a second client
+ * probes the latency of operations that need no disk read.
  */
-final class UncachedBenchmark {
+final class UncachedLoad {
   private static final int VALUE_BYTES = 1_000;
   private static final int INSERT_SLICE = 20_000;
   private static final double RATE_TARGET = 0.4;
@@ -54,7 +54,7 @@ final class UncachedBenchmark {
 
   private record Pair(Round fast, Round slow) {}
 
-  private UncachedBenchmark(BenchOptions options, SlowDisk disk, Kringle client) {
+  private UncachedLoad(BenchOptions options, SlowDisk disk, Kringle client) {
     this.options = options;
     this.disk = disk;
     this.client = client;
@@ -64,14 +64,15 @@ final class UncachedBenchmark {
   static boolean measure(BenchOptions options) throws IOException, InterruptedException {
     SlowDisk disk = new SlowDisk();
     try (BenchRing ring =
-        DiskBenchmark.ring(
+        BenchRing.ofThree(
+            NodeRole.PLAIN,
             "os",
             "store.rocksdb.cache=" + options.number("cache-mib") + "MiB",
             "store.rocksdb.memtable=" + options.number("memtable-mib") + "MiB")) {
-      ring.awaitReplicated();
+
       try (Kringle client = ring.startClient();
           Kringle prober = ring.startClient()) {
-        UncachedBenchmark benchmark = new UncachedBenchmark(options, disk, client);
+        UncachedLoad benchmark = new UncachedLoad(options, disk, client);
         benchmark.insertAll();
         benchmark.prepareProbes(prober);
         boolean holds = benchmark.compare("get", benchmark::get);
@@ -83,7 +84,7 @@ final class UncachedBenchmark {
   }
 
   /** Inserts the records, or as many as the time allows. */
-  private void insertAll() throws IOException, InterruptedException {
+  private void insertAll() throws InterruptedException {
     int wanted = options.number("records");
     long before = WrittenBytes.total();
     long begin = System.nanoTime();
@@ -91,7 +92,7 @@ final class UncachedBenchmark {
         && System.nanoTime() - begin < options.seconds("insert-seconds").toNanos()) {
       int first = records;
       records = Math.min(wanted, first + INSERT_SLICE);
-      Load.preload(records - first, number -> insert(DiskBenchmark.key(first + number)));
+      Load.preload(records - first, number -> insert(RandomRecords.key(first + number)));
     }
     new ResultLine()
         .add(
@@ -99,7 +100,7 @@ final class UncachedBenchmark {
             records, records * 1e9 / (System.nanoTime() - begin))
         .add("repeated=%d", repeatedInserts.get())
         .printWithLoad();
-    DiskBenchmark.printAmplification("insert", WrittenBytes.total() - before, records, VALUE_BYTES);
+    RandomRecords.printAmplification("insert", WrittenBytes.total() - before, records, VALUE_BYTES);
   }
 
   /** Tries twice, so that one timeout does not end a run of several minutes. */
@@ -140,11 +141,11 @@ final class UncachedBenchmark {
   }
 
   private KringleFuture<?> put(String key) {
-    return client.store().put(key, DiskBenchmark.randomValue(VALUE_BYTES));
+    return client.store().put(key, RandomRecords.value(VALUE_BYTES));
   }
 
   private String randomKey() {
-    return DiskBenchmark.key(ThreadLocalRandom.current().nextInt(records));
+    return RandomRecords.key(ThreadLocalRandom.current().nextInt(records));
   }
 
   private boolean compare(String what, Supplier<CompletionStage<?>> operation)
