@@ -42,7 +42,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
   private final NodeContext context;
   private final CallQueue calls;
   private final Handlers handlers;
-  private final Optional<PeerFile> file;
+  private final Optional<PeerDirectoryFile> file;
   private final Optional<PeerStore> store;
   private final AtomicReference<@Nullable Handler> messageHandler = new AtomicReference<>();
   private final AtomicReference<@Nullable Handler> requestHandler = new AtomicReference<>();
@@ -63,7 +63,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
     this.context = context;
     calls = context.calls();
     handlers = context.handlers();
-    file = context.dataDirectory().map(PeerFile::new);
+    file = context.dataDirectory().map(PeerDirectoryFile::new);
     // A pool of its own, so that blocked handlers do not delay the file.
     store = file.map(each -> new PeerStore(each, context.handlers().inOrder("peer file")));
   }
@@ -80,7 +80,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
           new PeerDirectory(
               context.settings().get(PeersConfig.class),
               context.loopClock()::now,
-              file.map(PeerFile::read).orElse(List.of()),
+              file.map(PeerDirectoryFile::read).orElse(List.of()),
               entries -> store.ifPresent(each -> each.save(entries)));
     }
     layer(stack).attach(directory, sender -> new OrderedInbox(stack, sender.toString()));

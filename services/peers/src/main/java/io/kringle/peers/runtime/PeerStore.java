@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 final class PeerStore {
   private static final Logger LOG = Logs.get(PeerStore.class);
 
-  private final PeerFile file;
+  private final PeerDirectoryFile file;
   private final Executor writer;
   private final AtomicReference<@Nullable Change> next = new AtomicReference<>();
   private volatile CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
 
   private record Change(List<Entry> entries, CompletableFuture<Void> written) {}
 
-  PeerStore(PeerFile file, Executor writer) {
+  PeerStore(PeerDirectoryFile file, Executor writer) {
     this.file = file;
     this.writer = writer;
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PeerFileTest {
+class PeerDirectoryFileTest {
   @Test
   void entriesSurviveDamageToOtherLines(@TempDir Path directory) throws IOException {
     Peer peer = new Peer(Id.MAX, new Endpoint("host", 1), -7);
@@ -25,7 +25,7 @@ class PeerFileTest {
             new Entry(Id.ZERO, Optional.empty(), List.of(), true, Instant.EPOCH),
             new Entry(
                 Id.MAX, Optional.of(peer), List.of(new Endpoint("::1", 2)), false, Instant.EPOCH));
-    PeerFile file = new PeerFile(directory);
+    PeerDirectoryFile file = new PeerDirectoryFile(directory);
     assertThat(file.read()).isEmpty();
 
     file.write(entries);

@@ -26,14 +26,14 @@ import org.slf4j.Logger;
  * {@code id pinned|used time endpoint incarnation address...}; the last three are absent for a peer
  * that was never reached. The entries are only hints, so a damaged line is skipped.
  */
-final class PeerFile {
-  private static final Logger LOG = Logs.get(PeerFile.class);
+final class PeerDirectoryFile {
+  private static final Logger LOG = Logs.get(PeerDirectoryFile.class);
   private static final int MAX_BYTES = 4 << 20;
   private static final int FIRST_ADDRESS = 5;
 
   private final Path file;
 
-  PeerFile(Path dataDirectory) {
+  PeerDirectoryFile(Path dataDirectory) {
     file = dataDirectory.resolve("remembered-peers");
   }
 
