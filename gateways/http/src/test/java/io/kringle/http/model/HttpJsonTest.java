@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BroadcastReach;
 import io.kringle.EnqueuedTask;
+import io.kringle.KeyPage;
 import io.kringle.LeaveProgress;
 import io.kringle.PoolStatus;
 import io.kringle.PublishResult;
@@ -48,5 +49,6 @@ final class HttpJsonTest {
   @Test
   void absentFieldsAreOmitted() throws IOException {
     assertRoundTrip("{'resource':'a','removed':false}", PoolStatus.Member.class);
+    assertRoundTrip("{'keys':['a']}", KeyPage.class);
   }
 }
