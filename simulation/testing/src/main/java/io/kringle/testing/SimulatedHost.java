@@ -2,13 +2,15 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.codec.KryoCodec;
+import io.kringle.common.BoundedMap;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
 import io.kringle.testkit.Simulation;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,9 +25,16 @@ import java.util.function.UnaryOperator;
 /** Runs complete nodes with the Java API in a {@link Simulation}. Every message is serialized. */
 final class SimulatedHost {
 
-  private final KryoCodec codec = new KryoCodec(Schemas.all());
+  private static final int MAX_CONFIGS = 64;
+  private static final Schema SCHEMA = Schemas.all();
+
+  /** Shared by all rings, because reading the settings is a fifth of the start of a small ring. */
+  private static final Map<Map<String, Object>, NodeConfig> CONFIGS =
+      Collections.synchronizedMap(new BoundedMap<>(MAX_CONFIGS));
+
+  private final KryoCodec codec = new KryoCodec(SCHEMA);
   private final Map<String, Object> settings;
-  private final Map<Map<String, Object>, NodeConfig> configs = new HashMap<>();
+
   private final BiConsumer<NodeConfig, Kringle> beforeJoin;
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
@@ -48,7 +57,8 @@ final class SimulatedHost {
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
     this.settings = new LinkedHashMap<>(settings);
-    configs.put(this.settings, NodeConfig.load(Optional.empty(), settings));
+    // Rejects invalid settings before any node starts.
+    var unused = config(Map.of());
     simulation = simulator.apply(this::throughBytes);
     lockstep = new Lockstep(simulation, options, filter::mayBlock, this::toString);
   }
@@ -66,7 +76,7 @@ final class SimulatedHost {
   NodeConfig config(Map<String, ?> own) {
     Map<String, Object> merged = new LinkedHashMap<>(settings);
     merged.putAll(own);
-    return configs.computeIfAbsent(merged, all -> NodeConfig.load(Optional.empty(), all));
+    return CONFIGS.computeIfAbsent(merged, all -> NodeConfig.load(Optional.empty(), all));
   }
 
   NodeLog newLog() {

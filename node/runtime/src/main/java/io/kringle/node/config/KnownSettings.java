@@ -19,6 +19,8 @@ import java.util.TreeSet;
 final class KnownSettings {
   static final String ROOT = SettingsReader.ROOT;
 
+  private static final KnownSettings INSTALLED = new KnownSettings(SettingsReader.REFERENCE);
+
   private final Config reference;
   private final Map<String, ConfigValue> leaves = new TreeMap<>();
 
@@ -31,7 +33,7 @@ final class KnownSettings {
   }
 
   static KnownSettings read() {
-    return new KnownSettings(SettingsReader.REFERENCE);
+    return INSTALLED;
   }
 
   private void collect(String prefix, ConfigObject object) {
