@@ -9,11 +9,14 @@ import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stop is not a farewell: a node that says that it comes back keeps its place. */
 final class OrderlyStopTest {
@@ -24,7 +27,12 @@ final class OrderlyStopTest {
 
   private static SimulatedRing<Kringle> ring(long seed, String keepPlace) {
     SimulatedRing<Kringle> ring =
-        SimulatedRing.builder().nodes(NODES).seed(seed).set("keep-place", keepPlace).start();
+        SimulatedRing.builder()
+            .nodes(NODES)
+            .seed(seed)
+            .set("keep-place", keepPlace)
+            .inlineHandlers()
+            .start();
     // Arcs are merged by then.
     ring.run(Duration.ofMinutes(3));
     for (int i = 0; i < KEYS; i++) {
@@ -68,8 +76,12 @@ final class OrderlyStopTest {
         && info.arcs().stream().allMatch(arc -> arc.health().equals("ok"));
   }
 
+  static LongStream restartSeeds() {
+    return LongStream.rangeClosed(1, TestSize.of(1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("restartSeeds")
   void quicklyRestartedNodeCatchesUpFromLog(long seed) {
     try (SimulatedRing<Kringle> ring = ring(seed, "5m")) {
       List<Long> before = snapshots(ring);
@@ -179,6 +191,21 @@ final class OrderlyStopTest {
     }
   }
 
+  /** The small size writes one key in each arc that has any. */
+  private static List<String> keysToWrite(SimulatedRing<Kringle> ring) {
+    Map<String, List<String>> byArc =
+        IntStream.range(0, KEYS)
+            .mapToObj(i -> "key " + i)
+            .collect(
+                Collectors.groupingBy(
+                    key -> ring.get(ring.node(0).locate(key), SOON).replica().number(),
+                    TreeMap::new,
+                    Collectors.toList()));
+    return byArc.values().stream()
+        .flatMap(keys -> keys.stream().limit(TestSize.of(1, KEYS)))
+        .toList();
+  }
+
   static LongStream seeds() {
     return LongStream.rangeClosed(1, TestSize.of(1, 2));
   }
@@ -188,8 +215,8 @@ final class OrderlyStopTest {
   void aRollingRestartUnderLoadMovesNothingAndPausesNoKeyForLong(long seed) {
     try (SimulatedRing<Kringle> ring = ring(seed, "5m")) {
       List<Writer> writers = new ArrayList<>();
-      for (int i = 0; i < KEYS; i++) {
-        Writer writer = new Writer(ring, "key " + i);
+      for (String key : keysToWrite(ring)) {
+        Writer writer = new Writer(ring, key);
         writer.at = 1;
         writers.add(writer);
         writer.next();

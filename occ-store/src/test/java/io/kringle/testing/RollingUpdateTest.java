@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,17 @@ final class RollingUpdateTest {
 
   private static void awaitReady(SimulatedRing<Kringle> ring, int node) {
     ring.get(ring.joined(node), LIMIT);
-    ring.await(() -> isReady(ring, node), LIMIT);
+    awaitReadiness(ring, node, LIMIT);
+  }
+
+  /** A check of health is expensive, so the checks become rarer while the wait lasts. */
+  private static void awaitReadiness(SimulatedRing<Kringle> ring, int node, Duration limit) {
+    Duration begun = ring.now();
+    while (!isReady(ring, node)) {
+      Duration waited = ring.now().minus(begun);
+      assertThat(waited).as("the wait for node %d: %s", node, ring).isLessThan(limit);
+      ring.run(waited.dividedBy(TestSize.of(20, 1_000)).plusMillis(10));
+    }
   }
 
   private static void assertAllKeys(SimulatedRing<Kringle> ring) {
@@ -94,16 +105,22 @@ final class RollingUpdateTest {
     }
   }
 
-  static Stream<Arguments> updates() {
+  /** The small size has each combination of disks and update in one of the rings of 2, 3 and 5. */
+  static List<Arguments> updates() {
+    List<Arguments> all = new ArrayList<>(updatesOf(1).toList());
+    all.addAll(
+        TestSize.sample(3, Stream.of(2, 3, 5).flatMap(RollingUpdateTest::updatesOf).toList()));
+    return all;
+  }
+
+  private static Stream<Arguments> updatesOf(int nodes) {
     List<Arguments> all = new ArrayList<>();
-    for (int nodes : List.of(1, 2, 3, 5)) {
-      all.add(Arguments.of(nodes, Disks.KEPT, Update.IN_PLACE));
-      all.add(Arguments.of(nodes, Disks.KEPT_BUT_LEAVING, Update.IN_PLACE));
-      for (Update update : Update.values()) {
-        if (nodes > 1 || update == Update.ADD_THEN_STOP) {
-          all.add(Arguments.of(nodes, Disks.THROWN_AWAY, update));
-          all.add(Arguments.of(nodes, Disks.ABSENT, update));
-        }
+    all.add(Arguments.of(nodes, Disks.KEPT, Update.IN_PLACE));
+    all.add(Arguments.of(nodes, Disks.KEPT_BUT_LEAVING, Update.IN_PLACE));
+    for (Update update : Update.values()) {
+      if (nodes > 1 || update == Update.ADD_THEN_STOP) {
+        all.add(Arguments.of(nodes, Disks.THROWN_AWAY, update));
+        all.add(Arguments.of(nodes, Disks.ABSENT, update));
       }
     }
     return all.stream();
@@ -191,12 +208,15 @@ final class RollingUpdateTest {
     }
   }
 
-  static Stream<Arguments> rings() {
-    return Stream.of(1, 2, 3, 5, 9)
-        .flatMap(
-            nodes ->
-                Stream.of(Disks.KEPT, Disks.KEPT_BUT_LEAVING, Disks.ABSENT)
-                    .map(disks -> Arguments.of(nodes, disks)));
+  static List<Arguments> rings() {
+    return TestSize.sample(
+        2,
+        Stream.of(1, 2, 3, 5, 9)
+            .flatMap(
+                nodes ->
+                    Stream.of(Disks.KEPT, Disks.KEPT_BUT_LEAVING, Disks.ABSENT)
+                        .map(disks -> Arguments.of(nodes, disks)))
+            .toList());
   }
 
   @ParameterizedTest

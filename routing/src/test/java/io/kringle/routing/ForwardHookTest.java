@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 class ForwardHookTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final TestRing ring = TestRing.of(800).fillTables();
+  /** Enough for a path of three hops. */
+  private static final int NODES = 200;
+
+  private final TestRing ring = TestRing.of(NODES).fillTables();
   private final Node origin = ring.nodes.get(0);
   private final Id key = farKey();
   private final Node owner = ring.owner(key);
@@ -99,7 +102,7 @@ class ForwardHookTest {
   @Test
   void messageStoppedByHookIsNotDeliveredAndRequestTimesOut() {
     for (Node stopper : path(key)) {
-      TestRing fresh = TestRing.of(800).fillTables();
+      TestRing fresh = TestRing.of(NODES).fillTables();
       Node from = fresh.nodes.get(ring.nodes.indexOf(origin));
       Node to = fresh.nodes.get(ring.nodes.indexOf(owner)).echo();
       Node at = fresh.nodes.get(ring.nodes.indexOf(stopper));
@@ -122,7 +125,7 @@ class ForwardHookTest {
   void hookCanRedirectMessageToAnotherIdAtAnyHop() {
     Id other = ring.peers.get((ring.nodes.indexOf(owner) + 50) % 100).id();
     for (Node redirector : path(key)) {
-      TestRing fresh = TestRing.of(800).fillTables();
+      TestRing fresh = TestRing.of(NODES).fillTables();
       fresh.nodes.forEach(Node::echo);
       Node at = fresh.nodes.get(ring.nodes.indexOf(redirector));
       at.router.onForward(Word.class, (delivery, word, next) -> new Decision.Redirect(other));

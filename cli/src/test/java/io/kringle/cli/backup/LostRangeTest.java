@@ -19,6 +19,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,10 +27,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses all replicas of some arcs, saves the rest, and declares the gap empty. */
@@ -50,7 +53,7 @@ final class LostRangeTest {
     ring.run(MINUTE);
     clockwise =
         IntStream.range(0, 8).boxed().sorted(Comparator.comparing(i -> ring.node(i).id())).toList();
-    KEYS.forEach(key -> store().put(key, "old").await());
+    KEYS.stream().map(key -> store().put(key, "old")).toList().forEach(KringleFuture::await);
   }
 
   @AfterEach
@@ -143,9 +146,13 @@ final class LostRangeTest {
     }
   }
 
-  /** Node 0 lies elsewhere with each seed, so some of these gaps wrap around zero. */
+  /** Node 0 lies elsewhere with each seed. The gap of seed 3 wraps around zero. */
+  static LongStream gapSeeds() {
+    return LongStream.rangeClosed(TestSize.of(2, 1), TestSize.of(3, 6));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @MethodSource("gapSeeds")
   void aGapIsDeclaredEmptyOnceAndABackupFillsItAgain(long seed) throws IOException {
     start(seed);
     byte[] file = new SimulatedEndpoint(ring).backup();
@@ -153,6 +160,7 @@ final class LostRangeTest {
     long version = store().put(KEYS.get(0), "old").await().version();
     lose(5);
     IdRange gap = members().gaps().get(0);
+
     String key = keysIn(List.of(gap)).get(0);
     assertThat(members().health().problems()).anyMatch(line -> line.contains(gap.brief()));
     assertThat(node().recoverGap(gap, RecoveryConsent.DRY_RUN).await().obstacles()).isEmpty();

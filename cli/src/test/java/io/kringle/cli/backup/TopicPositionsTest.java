@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.KringleTopics;
 import io.kringle.RecoveryConsent;
 import io.kringle.SubscribeOptions;
@@ -34,7 +35,8 @@ final class TopicPositionsTest {
   private final List<SimulatedRing<Kringle>> rings = new ArrayList<>();
 
   private SimulatedRing<Kringle> ring() {
-    SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(rings.size() + 1).start();
+    SimulatedRing<Kringle> ring =
+        SimulatedRing.builder().nodes(3).seed(rings.size() + 1).inlineHandlers().start();
     rings.add(ring);
     ring.run(WHILE);
     return ring;
@@ -51,7 +53,10 @@ final class TopicPositionsTest {
 
   private static void publish(SimulatedRing<Kringle> ring, int node, List<String> texts) {
     KringleTopics topics = ring.node(node).topics();
-    TOPICS.forEach(topic -> texts.forEach(text -> topics.publish(topic, text).await()));
+    TOPICS.stream()
+        .flatMap(topic -> texts.stream().map(text -> topics.publish(topic, text)))
+        .toList()
+        .forEach(KringleFuture::await);
     ring.run(WHILE);
   }
 

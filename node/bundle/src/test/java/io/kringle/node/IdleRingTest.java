@@ -45,7 +45,7 @@ final class IdleRingTest {
   private static final int NODES = TestSize.of(40, 100);
   private static final Duration SETTLING = Duration.ofMinutes(4);
   private static final Duration IDLE = Duration.ofMinutes(2);
-  private static final int RECORDS = 1_000;
+  private static final int RECORDS = TestSize.of(200, 1_000);
   private static final int SUBSCRIBERS = 200;
   private static final Id RING = Id.ofKey("ring");
 

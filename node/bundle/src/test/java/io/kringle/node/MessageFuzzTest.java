@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class MessageFuzzTest {
   private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
-  private static final long MESSAGES = Long.getLong("fuzz.messages", TestSize.of(8_000, 20_000));
+  private static final long MESSAGES = Long.getLong("fuzz.messages", TestSize.of(3_000, 20_000));
   private static final int BATCH = 400;
   private static final int STRANGERS = 2;
   private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);

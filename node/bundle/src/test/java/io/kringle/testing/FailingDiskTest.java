@@ -22,7 +22,8 @@ class FailingDiskTest {
   private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration QUICK = Duration.ofMillis(1);
 
-  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
+  private final SimulatedRing<Kringle> ring =
+      SimulatedRing.builder().nodes(3).inlineHandlers().start();
   private final Kringle client = ring.get(ring.joined(ring.addClient()), LIMIT);
   private final List<String> acknowledged = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
@@ -86,9 +87,9 @@ class FailingDiskTest {
 
     assertThat(status().isOk()).isTrue();
     IntStream.range(0, 3).forEach(node -> assertThat(arcsLedBy(node)).isPositive());
-    for (String key : acknowledged) {
-      assertThat(ring.get(client.store().get(key), LIMIT).text()).as(key).contains(key);
-    }
+    assertThat(ring.get(client.store().getAll(acknowledged), LIMIT))
+        .hasSameSizeAs(acknowledged)
+        .allSatisfy(read -> assertThat(read.get().text()).contains(read.key()));
   }
 
   @Test

@@ -14,6 +14,8 @@ import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.Update;
 import io.kringle.common.Bytes;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.junit.platform.commons.support.ReflectionSupport;
 
@@ -35,6 +38,7 @@ final class LaneOperations {
   private static final String LARGE = "x".repeat(1_000);
 
   private static final byte[] VALUE = new byte[1];
+  private static final Map<Class<?>, List<Method>> ACCESSORS = new ConcurrentHashMap<>();
   private static final EntityType<String, String> TYPE =
       EntityType.of("type", String.class, String.class);
 
@@ -130,11 +134,15 @@ final class LaneOperations {
     } else if (part instanceof Collection<?> all) {
       return all.stream().mapToLong(LaneOperations::payloadBytes).sum();
     } else if (part instanceof Record) {
-      return Arrays.stream(part.getClass().getRecordComponents())
-          .mapToLong(each -> payloadBytes(ReflectionSupport.invokeMethod(each.getAccessor(), part)))
+      return ACCESSORS.computeIfAbsent(part.getClass(), LaneOperations::accessors).stream()
+          .mapToLong(each -> payloadBytes(ReflectionSupport.invokeMethod(each, part)))
           .sum();
     }
     return 0;
+  }
+
+  private static List<Method> accessors(Class<?> record) {
+    return Arrays.stream(record.getRecordComponents()).map(RecordComponent::getAccessor).toList();
   }
 
   private static final class Acceptor implements TopicHandler {

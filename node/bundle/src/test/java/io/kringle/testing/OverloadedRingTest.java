@@ -9,8 +9,10 @@ import io.kringle.KringleFuture;
 import io.kringle.Lease;
 import io.kringle.Update;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -32,14 +34,25 @@ class OverloadedRingTest {
   private static final List<String> COMMON =
       List.of("write", "get", "update", "transact", "cache_get", "lease_manage");
 
-  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start();
-  private final Kringle client = ring.get(ring.joined(ring.addClient()), LIMIT);
   private final List<Ended> ended = new ArrayList<>();
+  private SimulatedRing<Kringle> ring;
+  private Kringle client;
   private Duration timeout = TIMEOUT;
   private int calls;
 
   /** A call that has ended; {@code failure} is null after a success. */
   private record Ended(Duration at, Duration took, Kind failure) {}
+
+  private void start(Duration storeTimeout) {
+    ring =
+        SimulatedRing.builder()
+            .nodes(3)
+            .set("store.timeout", storeTimeout.toMillis() + "ms")
+            .inlineHandlers()
+            .withoutLogs()
+            .start();
+    client = ring.get(ring.joined(ring.addClient()), LIMIT);
+  }
 
   @AfterEach
   void close() {
@@ -63,7 +76,7 @@ class OverloadedRingTest {
     Duration begun = ring.now();
     operation
         .apply(calls++)
-        .whenComplete(
+        .handle(
             (value, thrown) ->
                 ended.add(
                     new Ended(
@@ -137,10 +150,19 @@ class OverloadedRingTest {
     overload(lane);
   }
 
+  /** An overload settles within two timeouts, so the small size shortens those of costly lanes. */
+  private static Duration timeoutOf(String lane) {
+    if (lane.matches("lease_acquire|listing|cache_(load|manage|put)|update")) {
+      return Duration.ofSeconds(TestSize.of(2, 5));
+    }
+    return lane.matches("enqueue|queue_.*|saga_.*") ? TIMEOUT.multipliedBy(2) : TIMEOUT;
+  }
+
   private void overload(String name) {
+    timeout = timeoutOf(name);
+    start(Collections.min(List.of(timeout, TIMEOUT)));
     IntFunction<KringleFuture<?>> operation = i -> LaneOperations.ALL.get(name).apply(client, i);
     LaneOperations.prepare(ring, name);
-    timeout = name.matches("enqueue|queue_.*|saga_.*") ? TIMEOUT.multipliedBy(2) : TIMEOUT;
     Lease lease = ring.get(client.leases().acquire("held", Duration.ofSeconds(3), LIMIT), LIMIT);
     ring.get(operation.apply(-2), LIMIT);
     // A low capacity keeps the test cheap.
@@ -160,7 +182,7 @@ class OverloadedRingTest {
 
     goodput((int) timeout.toSeconds() * 2, load);
     Duration settled = ring.now();
-    double goodput = goodput(4, load);
+    double goodput = goodput(timeout.equals(TIMEOUT) ? 4 : TestSize.of(3, 4), load);
 
     // The guide names these two among its limits.
     assertThat(goodput).isGreaterThan((name.matches("enqueue|flood") ? 0.75 : 0.9) * capacity);
@@ -181,6 +203,7 @@ class OverloadedRingTest {
 
   @Test
   void aClientWithThousandsOfOpenCallsIsRefusedAndKeepsItsLeases() {
+    start(TIMEOUT);
     Duration ttl = Duration.ofSeconds(3);
     Lease lease = ring.get(client.leases().acquire("held", ttl, LIMIT), LIMIT);
     DetachedLease detached =
@@ -195,7 +218,7 @@ class OverloadedRingTest {
     // More than kringle.max-calls.
     keepOpen(17_000, mixed).run();
     ring.get(client.leases().renew("other", detached.token()), ttl);
-    for (int second = 0; second < 8; second++) {
+    for (int second = 0; second < TestSize.of(4, 8); second++) {
       keepOpen(12_000, mixed).run();
       ring.run(Duration.ofSeconds(1));
     }
@@ -208,6 +231,7 @@ class OverloadedRingTest {
 
   @Test
   void aBurstThatCanBeServedWithinItsTimeoutIsNotRefused() {
+    start(TIMEOUT);
     IntFunction<KringleFuture<?>> put = i -> client.store().put("key", "value");
     limitLinks(1_000);
     goodput(1, keepOpen(128, put));
@@ -224,6 +248,7 @@ class OverloadedRingTest {
   @ParameterizedTest
   @ValueSource(strings = {"get", "transact"})
   void manyClientsTogetherKeepGoodputAndLeases(String lane) {
+    start(TIMEOUT);
     List<Kringle> clients =
         IntStream.range(0, 16)
             .mapToObj(any -> ring.get(ring.joined(ring.addClient()), LIMIT))
@@ -246,6 +271,7 @@ class OverloadedRingTest {
 
   @Test
   void acquisitionsThatWaitForAHolderDoNotHoldUpOthers() {
+    start(TIMEOUT);
     ring.get(client.leases().acquire("held", LIMIT, LIMIT), LIMIT);
 
     keepOpen(200, i -> client.leases().acquire("held", LIMIT, LIMIT)).run();
@@ -257,6 +283,7 @@ class OverloadedRingTest {
 
   @Test
   void theWindowRecoversFromADelayThatNoQueueCauses() {
+    start(TIMEOUT);
     Runnable load = keepOpen(64, i -> client.store().put("key" + i, "value"));
     ring.run(TIMEOUT);
     ring.get(client.store().put("key", "value"), LIMIT);
@@ -270,6 +297,7 @@ class OverloadedRingTest {
 
   @Test
   void aCancelledUpdateDoesNotRunItsFunction() {
+    start(TIMEOUT);
     List<String> begun = new ArrayList<>();
     Function<String, KringleFuture<?>> update =
         name ->
@@ -294,6 +322,7 @@ class OverloadedRingTest {
 
   @Test
   void callsThatAreStuckAtOneLeaderDoNotHoldUpTheOthers() {
+    start(TIMEOUT);
     ring.run(TIMEOUT);
     ring.partition(List.of(3), List.of(0));
 
@@ -306,6 +335,7 @@ class OverloadedRingTest {
 
   @Test
   void theWindowGrowsUntilDistanceDoesNotLimitABurst() {
+    start(TIMEOUT);
     ring.run(TIMEOUT);
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(100)));
 

@@ -10,6 +10,7 @@ import io.kringle.KringleFuture;
 import io.kringle.MemberChange;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,9 +196,10 @@ class SimulatedClientsTest {
 
   @Test
   @Tag("long")
-  void aThousandClientsSurviveTheLossOfAllTheirSeeds() {
+  void manyClientsSurviveTheLossOfAllTheirSeeds() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
-      List<Integer> clients = IntStream.range(0, 1_000).mapToObj(i -> ring.addClient()).toList();
+      List<Integer> clients =
+          IntStream.range(0, TestSize.of(200, 1_000)).mapToObj(i -> ring.addClient()).toList();
       clients.forEach(client -> ring.joined(client).await());
       countAll(ring, clients, 1);
 

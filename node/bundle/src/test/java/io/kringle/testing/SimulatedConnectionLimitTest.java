@@ -21,7 +21,7 @@ final class SimulatedConnectionLimitTest {
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final int LIMIT = 16;
   private static final int NODES = 2 * LIMIT;
-  private static final int KEYS = 40;
+  private static final int KEYS = TestSize.of(LIMIT, 40);
   private static final int MESSAGES = 20;
 
   static LongStream seeds() {

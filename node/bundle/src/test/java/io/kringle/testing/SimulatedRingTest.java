@@ -44,8 +44,7 @@ final class SimulatedRingTest {
 
   @Test
   void sameSeedReproducesRun() {
-    assertThat(traceOf(3)).isEqualTo(traceOf(3));
-    assertThat(traceOf(3)).isNotEqualTo(traceOf(4));
+    assertThat(traceOf(3)).isEqualTo(traceOf(3)).isNotEqualTo(traceOf(4));
   }
 
   private static long traceOf(long seed) {
@@ -291,8 +290,8 @@ final class SimulatedRingTest {
       ring.restart(1);
       ring.get(ring.joined(1), LATER);
       List<String> early = ring.log(1);
-      while (ring.log(1).size() <= 2_000 && ring.now().toHours() < 6) {
-        ring.run(Duration.ofMinutes(10));
+      for (int i = 0; i < 600; i++) {
+        put(ring, 1, "key " + i, "value");
       }
 
       assertThat(early.get(0)).endsWith("** node1:7400  starts");

@@ -11,6 +11,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages to every node: each hears them once, and the sender learns how many did. */
 class BroadcastTest {
+  private static final int SEEDS = TestSize.of(2, 10);
 
   /** The number of a {@code Spread} on the wire, as a varint. */
   private static final byte[] SPREAD = {(byte) 0xe6, 1};
@@ -48,7 +50,7 @@ class BroadcastTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 17, 200})
   void broadcastCostsOneMessagePerNodeAndCountsNodesExactly(int size) {
-    for (long seed = 1; seed <= (size == 200 ? 2 : 10); seed++) {
+    for (long seed = 1; seed <= (size == 200 ? TestSize.of(1, 2) : SEEDS); seed++) {
       Cluster cluster = Cluster.real(seed, size);
       cluster.run(30);
       AtomicInteger hops = hops(cluster);
@@ -70,7 +72,7 @@ class BroadcastTest {
 
   @Test
   void everyNodeReceivesBroadcastOnceOnFaultyNetwork() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= SEEDS; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
       cluster.simulation.network().lose(0.03);
       cluster.simulation.network().duplicate(0.05);
@@ -92,7 +94,7 @@ class BroadcastTest {
   @Test
   void nodeFailuresCauseNoDuplicatesAndNoOvercount() {
     int exact = 0;
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= SEEDS; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
       SplittableRandom random = new SplittableRandom(seed);
       for (int i = 0; i < 8; i++) {
@@ -117,7 +119,7 @@ class BroadcastTest {
           .as(cluster.toString())
           .allSatisfy(node -> assertThat(node.heard).doesNotHaveDuplicates());
     }
-    assertThat(exact).as("of 80 some are lower bounds, some are exact").isBetween(1, 79);
+    assertThat(exact).as("some are lower bounds, some are exact").isBetween(1, 8 * SEEDS - 1);
   }
 
   @Test
@@ -145,7 +147,7 @@ class BroadcastTest {
 
   @Test
   void floodReachesEveryNodeOnceEvenIfMostLinksAreCut() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= SEEDS; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
       SplittableRandom random = new SplittableRandom(seed);
       for (Node from : cluster.nodes) {

@@ -11,6 +11,7 @@ import io.kringle.common.Failure;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.ring.Id;
+import io.kringle.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -39,7 +40,7 @@ class CatchingUpTest {
 
   @Test
   void subscriberFromOldestGetsStoredAndNewMessages() {
-    for (long seed = 1; seed <= 30; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 30); seed++) {
       Cluster cluster = Cluster.fixed(seed, 8, TopicsConfig.DEFAULT.withFanOut(2));
       cluster.simulation.network().lose(0.03);
       cluster.simulation.network().reorder(0.05);
@@ -188,7 +189,7 @@ class CatchingUpTest {
 
   @Test
   void receivesMessagePublishedRightAfterConfirmation() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.fixed(seed, 10, TopicsConfig.DEFAULT.withFanOut(2));
       publish(cluster.nodes.get(0), 60);
       cluster.run(0.1);

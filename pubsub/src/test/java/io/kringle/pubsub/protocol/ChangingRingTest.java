@@ -12,6 +12,7 @@ import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Id;
+import io.kringle.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class ChangingRingTest {
 
   @Test
   void subscribersMissNothingWhenInteriorTreeNodeDies() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 24);
       List<Listener> listeners = cluster.subscribeAll();
       Node root = cluster.rootOf(TOPIC);
@@ -75,7 +76,7 @@ class ChangingRingTest {
 
   @Test
   void whileTheRootChangesNoAnycastFailsForLackOfSubscribers() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.real(seed, 4);
       cluster.awaitConfirmed(List.of(cluster.nodes.get(0).subscribe(TOPIC)));
       List<Outcome<Bytes>> outcomes = new ArrayList<>();
@@ -94,7 +95,7 @@ class ChangingRingTest {
 
   @Test
   void newRootContinuesSequenceNumbersAfterRootDies() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.real(seed, 16);
       List<Listener> listeners = cluster.subscribeAll();
       Node root = cluster.rootOf(TOPIC);
@@ -110,7 +111,7 @@ class ChangingRingTest {
 
   @Test
   void subscribersMissNothingWhenRootVanishesDuringPublishing() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 16);
       List<Listener> listeners = cluster.subscribeAll();
       Node root = cluster.rootOf(TOPIC);
@@ -148,7 +149,7 @@ class ChangingRingTest {
 
   @Test
   void newRootFromOutsideTreeContinuesSequenceNumbers() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       Node root = cluster.rootOf(TOPIC);
       Node heir = heirOf(cluster);
@@ -165,7 +166,7 @@ class ChangingRingTest {
 
   @Test
   void newRootCompletesPartialDeliveryOfDeadRoot() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       Node root = cluster.rootOf(TOPIC);
       List<Listener> listeners = subscribeAwayFrom(cluster, root, heirOf(cluster));
@@ -222,7 +223,7 @@ class ChangingRingTest {
 
   @Test
   void anycastSkipsDeadNode() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       List<Listener> listeners = cluster.subscribeAll();
       Node root = cluster.rootOf(TOPIC);

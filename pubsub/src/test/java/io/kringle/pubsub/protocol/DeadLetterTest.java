@@ -11,6 +11,7 @@ import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Worker;
 import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.ring.Id;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,7 +104,7 @@ class DeadLetterTest {
   @Test
   void repeatedFailureIsRetriedWithoutWaitingForAckTimeout() {
     GroupOptions hasty = OPTIONS.maxAttempts(9).retryDelay(Duration.ofMillis(1));
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {
       workers.clear();
       Cluster cluster = Cluster.fixed(seed, 6);
       join(cluster, hasty, sequence -> sequence == 1, 1, 3);
@@ -167,7 +168,7 @@ class DeadLetterTest {
 
   @Test
   void messagesAndAttemptCountsSurviveDispatcherCrash() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {
       workers.clear();
       Cluster cluster = Cluster.real(seed, 10);
       LongPredicate isPoison = sequence -> sequence == 3 || sequence == 5;

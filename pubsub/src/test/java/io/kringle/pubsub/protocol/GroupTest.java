@@ -22,6 +22,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.ForwardHook;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,7 @@ class GroupTest {
 
   @Test
   void eachMessageGoesToOneMemberInOrderAndLoadIsShared() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.fixed(seed, 8);
       List<Worker> workers = join(cluster, 0, 3, 3, 5);
       Worker others = cluster.nodes.get(2).join(TOPIC, "others", OPTIONS);
@@ -143,7 +144,7 @@ class GroupTest {
 
   @Test
   void memberGetsNoMessageBeforeJoinIsConfirmed() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.fixed(seed, 6);
       publish(cluster, 10);
       cluster.simulation.network().lose(0.3);
@@ -221,7 +222,7 @@ class GroupTest {
 
   @Test
   void redeliversInFlightMessagesOfDeadMember() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.fixed(seed, 8);
       int[] nodes = others(cluster, 2);
       List<Worker> workers = join(cluster, nodes);
@@ -309,7 +310,7 @@ class GroupTest {
   /** Members acknowledge a second later, so that much is in hand when the dispatcher dies. */
   @Test
   void dispatcherCrashCausesNoDuplicateHandling() {
-    for (long seed = 1; seed <= 15; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 15); seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = join(cluster, others(cluster, 3));
       workers.forEach(
@@ -328,7 +329,7 @@ class GroupTest {
   /** Much longer than a new dispatcher waits. */
   @Test
   void inFlightMessagesStayWithMembersWhenDispatcherDies() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = new ArrayList<>();
       GroupOptions patient = OPTIONS.ackTimeout(Duration.ofMinutes(1));
@@ -350,7 +351,7 @@ class GroupTest {
 
   @Test
   void whenAnotherNodeBecomesDispatcherNothingIsHandledTwice() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 4);
       List<Worker> workers = join(cluster, 0, 1, 2, 3);
       workers.forEach(
@@ -374,7 +375,7 @@ class GroupTest {
 
   @Test
   void onAFaultyNetworkWhileMembersDieAllIsHandledAndOnlyTheDeadMakeItTwice() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       List<Worker> workers = join(cluster, others(cluster, 6));
       cluster.simulation.network().lose(0.03);

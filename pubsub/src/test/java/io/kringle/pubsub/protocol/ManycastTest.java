@@ -10,6 +10,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ class ManycastTest {
   @ParameterizedTest
   @EnumSource(AnycastOptions.Order.class)
   void exactlyRequestedNumberOfSubscribersAccept(AnycastOptions.Order order) {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.fixed(seed, 12);
       List<Listener> listeners = many(cluster);
       for (int acceptors : new int[] {1, 2, 5, 13}) {
@@ -119,7 +120,7 @@ class ManycastTest {
 
   @Test
   void neverExceedsRequestedAcceptorsOnFaultyNetwork() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.fixed(seed, 12);
       List<Listener> listeners = many(cluster);
       cluster.simulation.network().lose(0.05);

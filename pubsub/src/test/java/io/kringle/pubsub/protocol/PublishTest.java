@@ -13,6 +13,7 @@ import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Id;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +156,7 @@ class PublishTest {
 
   @Test
   void receivesMessagePublishedRightAfterSubscriptionIsConfirmed() {
-    for (long seed = 1; seed <= 40; seed++) {
+    for (long seed = 1; seed <= TestSize.of(10, 40); seed++) {
       Cluster cluster = Cluster.fixed(seed, 20);
       Node publisher = cluster.nodes.get((int) (seed % 20));
       List<Listener> listeners = new ArrayList<>();
@@ -272,7 +273,7 @@ class PublishTest {
   }
 
   /** The number of seeds that are tried with a faulty network. */
-  private static final int SEEDS = 200;
+  private static final int SEEDS = TestSize.of(30, 200);
 
   @Test
   void lossDuplicationAndReorderingLoseAndRepeatNothing() {

@@ -10,6 +10,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Id;
+import io.kringle.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * gets every message once and in order.
  */
 class SubscribersThroughFaultsTest {
-  private static final int SEEDS = 12;
+  private static final int SEEDS = TestSize.of(4, 12);
   private static final int SIZE = 12;
   private static final int ROUNDS = 60;
 

@@ -35,7 +35,7 @@ final class SimulatedGroupsTest {
         .nodes(NODES)
         .forSeeds(
             1,
-            TestSize.of(3, 8),
+            TestSize.of(1, 8),
             ring -> {
               SimulatedGroupsTest test = new SimulatedGroupsTest();
               test.run(ring, false);
@@ -48,7 +48,7 @@ final class SimulatedGroupsTest {
   void everyMessageIsHandledAtLeastOnceUnderFaults() {
     SimulatedRing.builder()
         .nodes(NODES)
-        .forSeeds(20, TestSize.of(22, 27), ring -> new SimulatedGroupsTest().run(ring, true));
+        .forSeeds(20, TestSize.of(20, 27), ring -> new SimulatedGroupsTest().run(ring, true));
   }
 
   private void run(SimulatedRing<Kringle> ring, boolean withCuts) {

@@ -33,7 +33,7 @@ final class SimulatedTopicsTest {
   void survivingSubscriberGetsEachAcknowledgedMessageOnceInOrder() {
     SimulatedRing.builder()
         .nodes(NODES)
-        .forSeeds(1, TestSize.of(4, 12), ring -> new SimulatedTopicsTest().withFaults(ring));
+        .forSeeds(1, TestSize.of(1, 12), ring -> new SimulatedTopicsTest().withFaults(ring));
   }
 
   private void withFaults(SimulatedRing<Kringle> ring) {

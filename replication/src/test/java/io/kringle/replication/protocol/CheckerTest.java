@@ -13,6 +13,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,7 +64,7 @@ final class CheckerTest {
     if (only.isPresent()) {
       return List.of(only.get());
     }
-    int count = Integer.getInteger("seeds", 8);
+    int count = Integer.getInteger("seeds", TestSize.of(3, 8));
     return LongStream.concat(
             LongStream.rangeClosed(1, count), REGRESSIONS.stream().mapToLong(Long::longValue))
         .boxed()

@@ -58,7 +58,8 @@ public final class Cluster {
   final Map<Id, Node> nodes = new TreeMap<>();
   private final List<Node> byNumber = new ArrayList<>();
   private final ClusterInspector inspector = new ClusterInspector(this);
-  private final RaftSafety safety = new RaftSafety();
+  private final KryoCodec codec = codec();
+  private final RaftSafety safety = new RaftSafety(codec);
   private final Set<Id> left = new LinkedHashSet<>();
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingInt(Task::order));
@@ -93,12 +94,12 @@ public final class Cluster {
       Function<UnaryOperator<Message>, Simulation> simulation) {
     this.config = config;
     this.random = new SplittableRandom(seed);
-    KryoCodec wire = codec();
+
     this.simulation =
         simulation.apply(
             message -> {
               tap.accept(message);
-              return wire.decode(wire.encode(message));
+              return codec.decode(codec.encode(message));
             });
   }
 
@@ -155,7 +156,6 @@ public final class Cluster {
 
     private Inbound assemble(World bare) {
       world = new CheckedWorld(bare, this::check);
-      KryoCodec codec = codec();
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
 
       replication = new Replication(world, codec, ring, routing, config, disk.open(world));
@@ -193,7 +193,7 @@ public final class Cluster {
     }
 
     public ServiceHost serviceHost() {
-      return new ServiceHost(world, codec(), ring, replication.collections());
+      return new ServiceHost(world, codec, ring, replication.collections());
     }
 
     /** The node's replicas. */

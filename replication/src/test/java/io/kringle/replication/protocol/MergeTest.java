@@ -141,7 +141,7 @@ final class MergeTest {
     cluster.grow(5);
     assertThat(cluster.settles(SETTLING)).isTrue();
     fill(cluster, 40);
-    for (int i = 0; i < Integer.getInteger("kringle.test.comings", 20); i++) {
+    for (int i = 0; i < Integer.getInteger("kringle.test.comings", TestSize.of(8, 20)); i++) {
       cluster.add();
       assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();
       Cluster.Node goes = cluster.live().get(cluster.random.nextInt(cluster.live().size()));
@@ -289,14 +289,15 @@ final class MergeTest {
   /**
    * Writes go on all the while, one after the other for each key, so that no version may be missing
    * or come twice. The trouble comes some steps after the merge has begun, one more for each seed.
-   * In the small size, every second step is skipped.
+   * The small size takes every fifth step, and other ones for each trouble.
    */
   @Tag("long")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void faultsDuringMergeLoseNoWrites(Trouble trouble) {
-    int stride = TestSize.of(2, 1);
-    for (int steps = stride - 1; steps < 16; steps += stride) {
+    int stride = TestSize.of(5, 1);
+    int first = List.of(Trouble.values()).indexOf(trouble) % stride;
+    for (int steps = first; steps < 16; steps += stride) {
       Cluster cluster = aRingThatANodeHasLeft(100 + steps);
       Counting counting = new Counting(cluster);
       for (int i = 0; i < 60_000 && !isMerging(cluster); i++) {

@@ -13,9 +13,13 @@ import java.util.Map;
 final class RaftSafety {
   private final Map<Position, Peer> leaders = new HashMap<>();
   private final Map<Position, Bytes> committed = new HashMap<>();
-  private final KryoCodec checker = Cluster.codec();
+  private final KryoCodec checker;
 
   private record Position(long arc, long number) {}
+
+  RaftSafety(KryoCodec checker) {
+    this.checker = checker;
+  }
 
   /** Checks one replica; {@code checked} has the commit indexes of its node at the last check. */
   void check(Peer peer, RaftGroup group, Map<Long, Long> checked) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 final class WatchUnderFaultsTest {
-  private static final int SEEDS = TestSize.of(5, 12);
+  private static final int SEEDS = TestSize.of(2, 12);
   private static final int KEYS = 8;
   private static final int MAX_NODES = 8;
   private static final int LARGE_RING = 40;

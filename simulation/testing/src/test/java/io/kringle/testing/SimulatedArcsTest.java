@@ -52,7 +52,7 @@ class SimulatedArcsTest {
 
   @Test
   void arcsCoverSmallRingWithoutOverlapUnderFaults() {
-    builder(7).forSeeds(1, 4, SimulatedArcsTest::runFaults);
+    builder(7).forSeeds(1, TestSize.of(2, 4), SimulatedArcsTest::runFaults);
   }
 
   @Test
@@ -63,7 +63,7 @@ class SimulatedArcsTest {
   @Test
   @Tag("long")
   void arcsCoverRingWithoutOverlapForManySeeds() {
-    builder(7).forSeeds(5, TestSize.of(9, 24), SimulatedArcsTest::runFaults);
+    builder(7).forSeeds(5, TestSize.of(5, 24), SimulatedArcsTest::runFaults);
     builder(20).forSeeds(2, TestSize.of(2, 4), SimulatedArcsTest::runFaults);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.NodeInfo;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -125,13 +126,14 @@ final class SimulatedHealthTest {
 
   @Test
   void aNodeInALargeRingIsReadyAndStaysSo() {
-    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(40).seed(7).start()) {
+    int nodes = TestSize.of(20, 40);
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(nodes).seed(7).start()) {
       ring.run(Duration.ofMinutes(3));
-      for (int node = 0; node < 40; node++) {
+      for (int node = 0; node < nodes; node++) {
         assertThat(health(ring, node).problems()).as("node %d", node).isEmpty();
       }
       ring.run(LONG);
-      for (int node = 0; node < 40; node++) {
+      for (int node = 0; node < nodes; node++) {
         assertThat(health(ring, node).problems()).as("node %d", node).isEmpty();
       }
       assertThat(arcs(ring, 7)).containsExactly("ok");

@@ -35,14 +35,16 @@ class SimulatedMembersTest {
   private static final class View {
     final List<MemberChange> changes = new ArrayList<>();
     final Registration registration;
+    private final Set<String> ids = new TreeSet<>();
+    private int replayed;
 
     View(Kringle node) {
       registration = node.members().listen(changes::add);
     }
 
     Set<String> ids() {
-      Set<String> ids = new TreeSet<>();
-      for (MemberChange change : changes) {
+      for (; replayed < changes.size(); replayed++) {
+        MemberChange change = changes.get(replayed);
         String id = change.member().id();
         assertThat(ids.remove(id)).as("%s", change).isEqualTo(change.kind() != Kind.JOINED);
         if (change.kind() != Kind.DEPARTED) {
@@ -206,14 +208,16 @@ class SimulatedMembersTest {
 
   @Test
   void listenersFollowDistantNodesWithinTheStatedDelay() {
-    SimulatedRing.builder().nodes(40).forSeeds(1, 1, SimulatedMembersTest::followChurn);
+    SimulatedRing.builder()
+        .nodes(TestSize.of(26, 40))
+        .forSeeds(1, 1, SimulatedMembersTest::followChurn);
   }
 
   @Test
   @Tag("long")
   void listenersFollowDistantNodesOfALargeRing() {
     SimulatedRing.builder()
-        .nodes(TestSize.of(60, 100))
+        .nodes(TestSize.of(40, 100))
         .forSeeds(2, 2, SimulatedMembersTest::followChurn);
   }
 
@@ -237,10 +241,8 @@ class SimulatedMembersTest {
     List<Integer> even = live(ring).stream().filter(node -> node % 2 == 0).toList();
     List<Integer> odd = live(ring).stream().filter(node -> node % 2 == 1).toList();
     ring.partition(even, odd);
-    ring.await(
-        () ->
-            views.get(0).ids().equals(ids(ring, even)) && views.get(1).ids().equals(ids(ring, odd)),
-        LIMIT);
+    List<Set<String>> sides = List.of(ids(ring, even), ids(ring, odd));
+    ring.await(() -> views.stream().map(View::ids).toList().equals(sides), LIMIT);
     after.accept(ring::heal);
   }
 

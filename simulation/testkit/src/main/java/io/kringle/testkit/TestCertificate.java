@@ -56,6 +56,12 @@ public record TestCertificate(Path certificate, Path key) {
         new ProcessBuilder(
                 List.of(
                     Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                    "-J-XX:TieredStopAtLevel=1",
+                    "-J-XX:+UseSerialGC",
+                    // The store is read once, so its password needs no protection.
+                    "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                    "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                    "-J-Dkeystore.pkcs12.macIterationCount=1",
                     "-genkeypair",
                     "-alias",
                     "node",

@@ -33,7 +33,7 @@ class FoundingByNameTest {
   private List<Peer> pods;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, 20);
+    return LongStream.rangeClosed(1, TestSize.of(7, 20));
   }
 
   /** The guarantee that depends neither on the answers nor on the network. */

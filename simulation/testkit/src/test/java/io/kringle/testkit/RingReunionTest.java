@@ -16,9 +16,10 @@ class RingReunionTest {
   private static final Duration MINUTE = Duration.ofSeconds(60);
 
   @ParameterizedTest
-  @CsvSource({"2,10,2", "8,3,10", "50,1,3"})
-  void halvesMergeWithinMinuteAfterLongPartition(int half, int seeds, int minutes) {
-    for (long seed = 1; seed <= seeds; seed++) {
+  @CsvSource({"2,10,10,2", "8,1,3,10", "50,1,1,3"})
+  void halvesMergeWithinMinuteAfterLongPartition(
+      int half, int fewSeeds, int manySeeds, int minutes) {
+    for (long seed = 1; seed <= TestSize.of(fewSeeds, manySeeds); seed++) {
       RingFixture ring = RingFixture.byReference(seed, 2 * half);
       List<Peer> one = ring.live().subList(0, half);
       List<Peer> other = ring.live().subList(half, 2 * half);

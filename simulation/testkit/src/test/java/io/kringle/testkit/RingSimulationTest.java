@@ -27,16 +27,16 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 9, 17, 18, 40})
   void nodesThatJoinOneAfterAnotherFormOneRing(int size) {
-    for (long seed = 1; seed <= TestSize.of(2, 5); seed++) {
+    for (long seed = 1; seed <= TestSize.of(1, 5); seed++) {
       RingFixture ring = RingFixture.of(seed, size);
       assertThat(ring.departures).as("seed %d: no node was found dead", seed).isEmpty();
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"2,20", "10,20", "100,3"})
-  void nodesThatJoinAtTheSameMomentFormOneRing(int newcomers, int seeds) {
-    for (long seed = 1; seed <= seeds; seed++) {
+  @CsvSource({"2,20,20", "10,5,20", "100,1,3"})
+  void nodesThatJoinAtTheSameMomentFormOneRing(int newcomers, int fewSeeds, int manySeeds) {
+    for (long seed = 1; seed <= TestSize.of(fewSeeds, manySeeds); seed++) {
       RingFixture ring = new RingFixture(seed);
       Peer first = ring.create();
       for (int i = 0; i < newcomers; i++) {
@@ -56,7 +56,7 @@ class RingSimulationTest {
 
   @Test
   void onlyNewOwnerIsNotifiedOfInheritingDeadNodeId() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       RingFixture ring = RingFixture.of(seed, 15);
       Peer victim = ring.peers.get((int) seed % 15);
       ring.simulation.kill(victim.id());
@@ -69,7 +69,7 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void rangesOfNeighboursDyingTogetherAreEachInheritedOnce(boolean connectionsBreak) {
-    for (long seed = 1; seed <= TestSize.of(6, 20); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 20); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       List<Peer> sorted = new ArrayList<>(ring.live());
       sorted.sort(Comparator.comparing(Peer::id));
@@ -102,7 +102,7 @@ class RingSimulationTest {
 
   @Test
   void silentNodeFailureIsDetectedWithinTwentySeconds() {
-    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 40);
       ring.simulation.vanish(ring.peers.get(7).id());
       ring.awaitExact(Duration.ofSeconds(20).plusSeconds(3));
@@ -111,7 +111,7 @@ class RingSimulationTest {
 
   @Test
   void leavingNodeIsDroppedAtOnceAndNotRevivedByGossip() {
-    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       Peer leaver = ring.peers.get(3);
       List<Peer> gone = new ArrayList<>();
@@ -132,7 +132,7 @@ class RingSimulationTest {
 
   @Test
   void aRestartedNodeWithTheSameIdTakesItsPlaceAgain() {
-    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 25);
       Peer old = ring.peers.get(4);
       ring.simulation.kill(old.id());
@@ -146,7 +146,7 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void newIncarnationOfNodeReplacesOldOne(boolean elsewhere) {
-    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 25);
       Peer old = ring.peers.get(4);
       Endpoint endpoint = elsewhere ? new Endpoint("10.9.9.9", 99) : old.endpoint();
@@ -186,7 +186,7 @@ class RingSimulationTest {
 
   @Test
   void churnOverABadNetworkEndsInAnExactRingOnceItIsQuiet() {
-    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 20);
       ring.simulation.network().lose(0.05);
       ring.simulation.network().duplicate(0.05);

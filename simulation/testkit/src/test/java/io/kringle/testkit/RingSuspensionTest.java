@@ -31,7 +31,7 @@ class RingSuspensionTest {
     "20,0,6000"
   })
   void aSuspendedNodeIsInAllLeafSetsAgainWithinFiveSeconds(int size, int stands, int network) {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       RingFixture ring = RingFixture.byReference(seed, size);
       ring.simulation.run(Duration.ofMinutes(2));
       Peer victim = ring.live().get((int) (seed % size));

@@ -32,7 +32,7 @@ class ClientFuzzTest {
 
   static LongStream seeds() {
     long first = Long.getLong("fuzz.seed", 1);
-    return LongStream.range(first, first + Integer.getInteger("fuzz.seeds", TestSize.of(2, 10)));
+    return LongStream.range(first, first + Integer.getInteger("fuzz.seeds", TestSize.of(1, 10)));
   }
 
   @BeforeAll

@@ -7,6 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,14 +68,10 @@ class OverloadTest {
     sent.put(number, ring.now());
     slow(caller)
         .call("key " + number, number, options)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                answered.add(ring.now());
-              } else {
-                failures.add(failure.getMessage());
-              }
-            });
+        .onLoop()
+        .handle(
+            (answer, failure) ->
+                failure == null ? answered.add(ring.now()) : failures.add(failure.getMessage()));
   }
 
   private void load(int perSecond, int seconds, CallOptions options) {
@@ -96,8 +93,10 @@ class OverloadTest {
     server.services().service("other").handle(request -> request);
     load(perSecond, settleSeconds, options);
     int before = answered.size();
-    load(perSecond, 8, options);
-    double goodput = (answered.size() - before) / 8.0;
+    // A low rate needs longer for an exact figure.
+    int seconds = perSecond < THREADS ? 8 : TestSize.of(4, 8);
+    load(perSecond, seconds, options);
+    double goodput = (answered.size() - before) / (double) seconds;
     ring.run(options.timeout());
     failures.clear();
     load(2, 2, options);

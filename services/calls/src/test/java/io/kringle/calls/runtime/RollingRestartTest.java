@@ -44,6 +44,7 @@ final class RollingRestartTest {
       UnaryOperator<KringleService<Integer, Integer>> terms) {
     return SimulatedRing.builder()
         .nodes(NODES)
+        .inlineHandlers()
         .beforeJoin(
             node ->
                 node.services()

@@ -10,6 +10,7 @@ import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.Test;
 class SimulatedAdmissionTest {
   private static final Duration TAKES = Duration.ofMillis(5);
   private static final int SLOWED = 10;
+
+  /** Longer than the timeout of a call, so that a growing queue would show. */
+  private static final int OVERLOAD_SECONDS = TestSize.of(3, 10);
 
   private final Map<String, Integer> handled = new HashMap<>();
   private final List<String> failures = new ArrayList<>();
@@ -59,18 +63,15 @@ class SimulatedAdmissionTest {
         .start();
   }
 
-  /** So many requests a second, for ten seconds, each with a key of its own. */
-  private void load(SimulatedRing<KringleService<Integer, Integer>> ring, int perSecond) {
-    for (int i = 0; i < 10 * perSecond; i++) {
+  /** So many requests a second, each with a key of its own. */
+  private void load(
+      SimulatedRing<KringleService<Integer, Integer>> ring, int perSecond, int seconds) {
+    for (int i = 0; i < seconds * perSecond; i++) {
       ring.service(i % 5)
           .call("key " + i, i, CallOptions.timeout("1s"))
-          .whenComplete(
-              (answer, failure) -> {
-                answered += failure == null ? 1 : 0;
-                if (failure != null) {
-                  failures.add(failure.getMessage());
-                }
-              });
+          .handle(
+              (answer, failure) ->
+                  failure == null ? answered++ : failures.add(failure.getMessage()));
       ring.run(Duration.ofNanos(1_000_000_000L / perSecond));
     }
     ring.run(Duration.ofSeconds(2));
@@ -79,7 +80,7 @@ class SimulatedAdmissionTest {
   @Test
   void otherNodesHandleOverflowOfSlowNode() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(true)) {
-      load(ring, 300);
+      load(ring, 300, 10);
       assertThat(answered).as("%s", failures).isGreaterThan(3_000 * 95 / 100);
       assertThat(handled.values().stream().mapToInt(count -> count).sum()).isEqualTo(answered);
       assertThat(answered - handled.get(ring.node(0).id()))
@@ -92,9 +93,9 @@ class SimulatedAdmissionTest {
   @Test
   void fivefoldOverloadIsShedAndThroughputIsKept() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(false)) {
-      load(ring, 4_000);
+      load(ring, 4_000, OVERLOAD_SECONDS);
       // Four nodes handle 200 a second each, the slow one 20.
-      assertThat(answered).isGreaterThan(10 * 820 * 8 / 10);
+      assertThat(answered).isGreaterThan(OVERLOAD_SECONDS * 820 * 8 / 10);
       assertThat(
               failures.stream().filter(failure -> !failure.contains("is overloaded and rejected")))
           .isEmpty();
@@ -112,11 +113,11 @@ class SimulatedAdmissionTest {
   @Test
   void retriesStayBelowTenPercentWhenAllNodesAreFull() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(true)) {
-      load(ring, 1_600);
+      load(ring, 1_600, OVERLOAD_SECONDS);
       double arrived = answered + count(ring, "kringle.refused");
       assertThat(arrived)
           .isLessThanOrEqualTo(1.1 * count(ring, "kringle.service.first.tries") + 5 * 10);
-      assertThat(answered).isGreaterThan(10 * 820 * 9 / 10);
+      assertThat(answered).isGreaterThan(OVERLOAD_SECONDS * 820 * 9 / 10);
     }
   }
 
@@ -208,11 +209,11 @@ class SimulatedAdmissionTest {
     try (SimulatedRing<KringleService<Integer, Integer>> ring =
         SimulatedRing.builder()
             .inlineHandlers()
-            .nodes(40)
+            .nodes(TestSize.of(24, 40))
             .seed(5)
             .service(node -> offer(node, false))
             .start()) {
-      load(ring, 5);
+      load(ring, 5, 10);
 
       assertThat(failures).isEmpty();
       assertThat(handled.values().stream().mapToInt(count -> count).sum()).isEqualTo(50);

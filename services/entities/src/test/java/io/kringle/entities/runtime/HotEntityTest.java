@@ -62,6 +62,7 @@ class HotEntityTest extends AccountRing {
     calls++;
     counter(key)
         .ask(millis, CallOptions.timeout(Duration.ofSeconds(5)))
+        .onLoop()
         .whenComplete(
             (reply, thrown) -> {
               if (thrown == null) {

@@ -237,7 +237,7 @@ final class TasksTest {
     for (int i = 0; i < 12_000; i++) {
       flood.add(fixture.node(0).enqueue("flood", TaskOptions.DEFAULT.tenant("large")));
     }
-    fixture.cluster.run(() -> flood.stream().allMatch(Cluster.Answer::isThere), QueueFixture.LONG);
+    flood.forEach(fixture.cluster::await);
     for (int i = 0; i < 16; i++) {
       fixture.enqueue("small " + i, TaskOptions.DEFAULT.tenant("small"));
     }

@@ -7,14 +7,16 @@ import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.TaskContext;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that are stopped and started again one after the other, while each of them runs tasks. */
 final class TaskHandoverTest {
@@ -56,8 +58,12 @@ final class TaskHandoverTest {
     }
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void eachTaskIsRunOnceAndNoneWaitsForANodeThatWent(long seed) {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(NODES).seed(seed).service(this::work).start()) {

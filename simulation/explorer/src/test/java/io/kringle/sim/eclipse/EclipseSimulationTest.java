@@ -3,6 +3,7 @@ package io.kringle.sim.eclipse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.sim.Report;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -11,12 +12,26 @@ import org.junit.jupiter.api.Test;
 /** A quarter of a small ring is hostile: what docs/internals/security.md says of large ones. */
 @Tag("long")
 class EclipseSimulationTest {
+  private static final int NODES = 200;
+
+  /** Secure routing is expensive. Plain routing loses 6 % of the lookups at the small size. */
+  private static final int DEFENDED_NODES = TestSize.of(100, NODES);
+
   private static final int LOOKUPS = 300;
 
   private static Report run(AttackerIdStrategy ids, AttackStrategy conduct, boolean isDefended)
       throws IOException {
     EclipsePlan plan =
-        new EclipsePlan(200, 0.25, ids, conduct, 0, LOOKUPS, Optional.empty(), 1, Optional.empty());
+        new EclipsePlan(
+            isDefended ? DEFENDED_NODES : NODES,
+            0.25,
+            ids,
+            conduct,
+            0,
+            LOOKUPS,
+            Optional.empty(),
+            1,
+            Optional.empty());
     return run(plan, isDefended);
   }
 

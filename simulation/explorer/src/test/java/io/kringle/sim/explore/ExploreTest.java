@@ -29,7 +29,7 @@ class ExploreTest {
   @Tag("long")
   @Test
   void ringConvergesAfterAllKindsOfFaults() {
-    int seeds = TestSize.of(10, 30);
+    int seeds = TestSize.of(4, 30);
     SeedRuns report = SeedRuns.run(ExploreRun.WORKLOAD::run, config(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(Figure.RUNS)).isEqualTo(seeds);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("long")
 @Isolated("its rings fill the heap")
 class OverlayPerformanceTargetsTest {
-  private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
-  private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
+  private static final Duration SHORT_RUN = Duration.ofMinutes(TestSize.of(4, 10));
+  private static final Duration LONG_RUN = Duration.ofMinutes(TestSize.of(10, 30));
 
   private static Report run(
       int nodes, int lookups, Duration duration, double loss, Optional<Duration> session)
@@ -55,7 +55,7 @@ class OverlayPerformanceTargetsTest {
 
   @Test
   void withSessionsOfAnHourMaintenanceIsCheapAndNothingIsLost() throws IOException {
-    Report report = run(400, 5_000, HALF_AN_HOUR, 0, Optional.of(Duration.ofHours(1)));
+    Report report = run(400, 5_000, LONG_RUN, 0, Optional.of(Duration.ofHours(1)));
     assertThat(report.number("lost") + report.number("misdelivered")).isZero();
     assertThat(report.number("stretch")).isLessThan(1.7);
     assertThat(report.number("maintenance_msgs_per_node_s")).isLessThan(0.35);
@@ -64,14 +64,14 @@ class OverlayPerformanceTargetsTest {
   @Test
   void withLossOfOneMessageInTwentyNothingIsLost() throws IOException {
     Report report =
-        run(TestSize.of(150, 400), 5_000, TEN_MINUTES, 0.05, Optional.of(Duration.ofHours(1)));
+        run(TestSize.of(150, 400), 5_000, SHORT_RUN, 0.05, Optional.of(Duration.ofHours(1)));
     assertThat(report.number("lost") + report.number("misdelivered")).isZero();
   }
 
   @Test
   void fiveMinuteSessionsLoseAtMostOneLookup() throws IOException {
     Report report =
-        run(TestSize.of(120, 300), 10_000, TEN_MINUTES, 0, Optional.of(Duration.ofMinutes(5)));
+        run(TestSize.of(120, 300), 10_000, SHORT_RUN, 0, Optional.of(Duration.ofMinutes(5)));
     assertThat(report.number("lost")).isLessThanOrEqualTo(1);
     assertThat(report.number("misdelivered")).isLessThanOrEqualTo(1);
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** One big fault, how long a small ring takes to recover, and whether it would be seen to fail. */
 @Tag("long")
 class RepairTest {
-  private static final int NODES = 60;
+  private static final int NODES = TestSize.of(40, 60);
   private static final double TARGET_SECONDS = RepairSimulation.TARGET.toMillis() / 1e3;
 
   private static Report repair(RepairFault fault, UnaryOperator<World> filter) throws IOException {

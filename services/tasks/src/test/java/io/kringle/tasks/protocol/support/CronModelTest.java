@@ -2,6 +2,7 @@ package io.kringle.tasks.protocol.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -10,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
@@ -50,11 +52,13 @@ final class CronModelTest {
     }
   }
 
-  /** Each try visits every zone, around one of its changes of offset if it has any. */
+  /** Each try visits zones around one of their changes of offset, if they have any. */
   @Property(tries = 3)
   void schedulesAgreeWithTheModel(@ForAll long seed) {
     Random random = new Random(seed);
-    for (String name : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+    List<String> names = new ArrayList<>(new TreeSet<>(ZoneId.getAvailableZoneIds()));
+    Collections.shuffle(names, random);
+    for (String name : TestSize.sample(4, names)) {
       ZoneId zone = ZoneId.of(name);
       Instant any = EARLIEST.plus(Duration.ofMinutes(random.nextLong(SPAN.toMinutes())));
       ZoneOffsetTransition change = zone.getRules().nextTransition(any);
