@@ -114,7 +114,7 @@ abstract class Activation {
     }
   }
 
-  /** Takes room in the mailbox, or returns why there is none. */
+  /** Takes room in the mailbox and in the node's fair share, or returns why there is none. */
   final Optional<Rejected> reserve(int size) {
     if (messages >= MAX_MESSAGES || bytes + size > MAX_BYTES) {
       return overloaded(
