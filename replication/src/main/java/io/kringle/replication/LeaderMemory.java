@@ -60,11 +60,11 @@ public final class LeaderMemory {
     /** Returns the bytes that work in progress needs. */
     long requiredBytes();
 
-    /** Returns the bytes that {@link #dropCaches} frees. */
+    /** Returns the bytes that {@link #dropCached} frees. */
     long cachedBytes();
 
     /** Frees the cached bytes. Called in a step of its own, unless no bytes are required. */
-    void dropCaches();
+    void dropCached();
 
     /** Returns whether the state can be rebuilt later from what is stored now. */
     boolean canUnload();
@@ -90,7 +90,7 @@ public final class LeaderMemory {
     refresh();
     if (cached > cacheLimit()) {
       // One step may load many states, so this cannot wait.
-      dropCaches(account -> account.requiredBytes == 0 && !(account.holder instanceof Cache));
+      dropCached(account -> account.requiredBytes == 0 && !(account.holder instanceof Cache));
     }
     Account account = new Account(holder);
     accounts.add(account);
@@ -116,7 +116,7 @@ public final class LeaderMemory {
     }
 
     @Override
-    public void dropCaches() {
+    public void dropCached() {
       shrink.run();
     }
 
@@ -255,19 +255,19 @@ public final class LeaderMemory {
       unloadOldest();
     }
     if (cached > cacheLimit()) {
-      dropCaches(account -> true);
+      dropCached(account -> true);
     }
   }
 
   /** Frees more than necessary, so that the next requests need no trimming. */
-  private void dropCaches(Predicate<Account> mayDrop) {
+  private void dropCached(Predicate<Account> mayDrop) {
     for (Account account : List.copyOf(accounts)) {
       if (cached <= cacheLimit() - limit / 8) {
         return;
       }
       account.measure();
       if (account.cachedBytes > 0 && mayDrop.test(account)) {
-        account.holder.dropCaches();
+        account.holder.dropCached();
         account.measure();
       }
     }

@@ -14,8 +14,8 @@ public sealed interface StorageSpace {
   String describeLimit();
 
   /**
-   * Returns the bytes that can be written before caches shrink, which is the first thing to give
-   * way; negative beyond that.
+   * Returns the bytes that can be written before disposable data shrinks, which is the first to
+   * give way; negative beyond that.
    *
    * @param storedBytes the size of all data in the storage
    */

@@ -16,7 +16,7 @@ public enum WritePressure {
 
   /**
    * The storage is behind. Leaders delay new data, but followers take what their leader has
-   * accepted, so that leases and bookkeeping do not wait behind it in the log.
+   * accepted, so that urgent changes and bookkeeping do not wait behind it in the log.
    */
   HIGH,
 

@@ -34,7 +34,7 @@ final class LeaderMemoryTest {
     }
 
     @Override
-    public void dropCaches() {
+    public void dropCached() {
       cached = 0;
       dropped.add(this);
     }

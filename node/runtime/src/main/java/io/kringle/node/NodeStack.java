@@ -325,7 +325,7 @@ public final class NodeStack implements ProtocolStack {
     unreachable.failed(peer, reason);
     nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
-    replication.unreachable(peer, reason);
+    replication.unreachable(peer);
     layers.all().forEach(layer -> layer.unreachable(peer, reason));
   }
 

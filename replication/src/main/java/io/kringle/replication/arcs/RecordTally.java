@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 /**
- * Caches the estimated number of key-value records in a key range (arc). Every leader lookup
+ * Remembers the estimated number of key-value records in a key range (arc). Every leader lookup
  * returns it in the status, and counting may block the node for a millisecond. A count is reused
  * for a while, unless it is low, and therefore cheap, or the range has changed.
  */

@@ -5,7 +5,6 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.StorageReader;
@@ -103,7 +102,7 @@ public final class ArcRestore {
     }
     Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
     if (!replica.watermark().after(entry).equals(replica.watermark())) {
-      if (!replica.unapplied().allMatch(ArcRestore::changesDisposable)) {
+      if (!replica.unapplied().allMatch(Entry::isDisposable)) {
         // A pending entry may add data, or change the mark.
         done.accept(new ClientMessage.Busy());
         return;
@@ -120,10 +119,6 @@ public final class ArcRestore {
             new BackupMessage.StepTaken(
                 replica.range(), hasMark(new RestoreMark(request.plan(), true)), isPartial),
         done);
-  }
-
-  private static boolean changesDisposable(Entry entry) {
-    return entry.collectionKind().filter(CollectionKind::isDisposable).isPresent();
   }
 
   /**

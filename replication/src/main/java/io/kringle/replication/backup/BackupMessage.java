@@ -13,6 +13,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
@@ -150,4 +151,22 @@ public sealed interface BackupMessage extends ClientMessage {
 
   /** Rejects a request without effect. */
   record Declined(Failure.Kind kind, String reason) implements BackupMessage, Reply {}
+
+  /** Registers the type numbers of these messages. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(180, CreateEmpty.class)
+        .addCarried(322, SetAsideReplica.class)
+        .addCarried(324, Declined.class)
+        .add(330, Row.class)
+        .add(331, Bookmark.class)
+        .addCarried(332, Content.class)
+        .addCarried(333, ReadPage.class)
+        .addCarried(334, PageReply.class)
+        .addCarried(335, SnapshotLost.class)
+        .addCarried(336, TakeStep.class)
+        .addCarried(337, StepTaken.class)
+        .addCarried(338, WriteRows.class)
+        .addCarried(339, RowsWritten.class);
+  }
 }

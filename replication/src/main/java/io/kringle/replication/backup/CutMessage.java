@@ -5,6 +5,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import java.util.List;
 import java.util.Optional;
@@ -79,5 +80,21 @@ public sealed interface CutMessage extends ClientMessage {
     public Cursor at(int section, Optional<String> key, long renewal) {
       return new Cursor(backup, sections, section, key, renewal, includesDisposable);
     }
+  }
+
+  /** Registers the type numbers of these messages. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(515, CutRequired.class)
+        .addCarried(516, Pause.class)
+        .addCarried(517, Paused.class)
+        .addCarried(518, TakeSnapshot.class)
+        .addCarried(519, Held.class)
+        .addCarried(520, ReadDecision.class)
+        .addCarried(521, Decision.class)
+        .addCarried(522, Renew.class)
+        .addCarried(523, Renewed.class)
+        .add(524, Section.class)
+        .addCarried(525, Cursor.class);
   }
 }

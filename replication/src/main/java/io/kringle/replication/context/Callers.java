@@ -4,6 +4,7 @@ import io.kringle.common.FairShare;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.Delivery;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,11 @@ public final class Callers {
   /** Serves a request, so that queues can find its {@link #token}. */
   public void serve(Id from, Runnable action) {
     run(from, FairShare.ANONYMOUS, action);
+  }
+
+  /** Returns the sender of the request that is being served. */
+  public Id sender() {
+    return Objects.requireNonNull(sender, "no request is being served");
   }
 
   /** Notes the token that the request names, which counts only if a member has sent it. */

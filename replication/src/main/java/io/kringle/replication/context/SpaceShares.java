@@ -21,13 +21,13 @@ import java.util.Optional;
  * token that has lately written the most, and a slice that empties is released. A token that only
  * overwrites therefore keeps nothing, and a token's share does not grow back with time.
  *
- * <p>Most slices lie before the point at which caches and then blobs give way, so that one token
- * alone does not reach it. Nothing is counted while space is plentiful.
+ * <p>Most slices lie before the point at which disposable data and then files give way, so that one
+ * token alone does not reach it. Nothing is counted while space is plentiful.
  */
 public final class SpaceShares {
   private static final int SLICES = SpaceCharge.SLICES;
 
-  /** The slices before caches shrink. The first token leaves a fifth of them. */
+  /** The slices before disposable data shrinks. The first token leaves a fifth of them. */
   private static final int UPPER_SLICES = 240;
 
   /**

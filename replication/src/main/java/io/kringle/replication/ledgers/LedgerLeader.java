@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 
 /**
  * Serves append-only logs at the leader: deduplicates and appends items, and trims the oldest. It
- * caches the state of at most {@value #MAX_OPEN} ledgers, and rebuilds that state from their items.
+ * keeps the state of at most {@value #MAX_OPEN} ledgers, and rebuilds that state from their items.
  */
 public final class LedgerLeader implements LeaderDuty {
   private static final int MAX_OPEN = 1_024;

@@ -16,6 +16,7 @@ import io.kringle.replication.messages.DataReply.NotNext;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
+import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -186,5 +187,21 @@ public sealed interface LedgerMessage extends ClientMessage {
     public long valueBytes() {
       return payloads.stream().mapToLong(Bytes::size).sum();
     }
+  }
+
+  /** Registers the type numbers of these messages. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(160, Add.class)
+        .addCarried(181, ReadLedger.class)
+        .addCarried(182, Retain.class)
+        .addCarried(184, Retained.class)
+        .addCarried(185, LedgerPage.class)
+        .addCarried(340, DescribeLedger.class)
+        .addCarried(341, LedgerSummary.class)
+        .add(342, Ledgers.Summary.class)
+        .addCarried(345, AddAll.class)
+        .addCarried(346, AddAllReply.class)
+        .add(502, LedgerName.class);
   }
 }

@@ -2,12 +2,9 @@ package io.kringle.replication.ledgers;
 
 import io.kringle.common.Async;
 import io.kringle.common.Callbacks;
-import io.kringle.replication.Ledgers;
-import io.kringle.replication.Reads;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.OperationServer;
-import io.kringle.ring.Id;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -27,8 +24,8 @@ final class LedgerServer {
     node.onLeadershipChanged(listeners::onLeadershipChanged);
     server.groups.subjects.addMachine(LedgerMachine::new);
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
-    server.onWrite(LedgerMessage.Add.class, this::add);
-    server.onWrite(LedgerMessage.AddAll.class, this::addAll);
+    server.on(LedgerMessage.Add.class, this::add);
+    server.on(LedgerMessage.AddAll.class, this::addAll);
     server.onLeader(
         LedgerMessage.Retain.class,
         LedgerMessage.Retain::ledger,
@@ -46,10 +43,9 @@ final class LedgerServer {
         LedgerLeader::describeLedger);
   }
 
-  private void add(
-      Optional<String> token, LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
+  private void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
     node.callers.claim(add.token());
-    LedgerMessage.Add charged = add.chargedTo(token.orElse(add.token()));
+    LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
     Runnable append =
         () ->
             server
@@ -66,30 +62,11 @@ final class LedgerServer {
     }
   }
 
-  private void addAll(
-      Optional<String> token, LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
+  private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
     Callbacks.gather(
         all.adds(),
-        (LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) -> add(token, add, done),
+        this::add,
         each ->
             reply.accept(LedgerMessage.AddAllReply.of(each.toArray(ClientMessage.Reply[]::new))));
-  }
-
-  /** Reads a page from the local replica; empty if there is none, or it is corrupt. */
-  Optional<Ledgers.Page> ledgerPage(Id ledger, long after) {
-    return server
-        .replica(ledger)
-        .filter(here -> !here.watermark().isRestoring())
-        .flatMap(here -> new LedgerReader(here).page(ledger, after));
-  }
-
-  /** Runs an action once a {@link #ledgerPage} is in memory; never, if too many requests wait. */
-  boolean prefetchLedger(Id ledger, long after, Runnable then) {
-    Reads page =
-        from ->
-            server
-                .replica(ledger)
-                .ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
-    return node.waiting.inAnyOrder(0, page, then);
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Reads;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
@@ -185,12 +186,20 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public Optional<Page> readLocal(Id ledger, long after) {
-    return ledgers.ledgerPage(ledger, after);
+    return server
+        .replica(ledger)
+        .filter(here -> !here.watermark().isRestoring())
+        .flatMap(here -> new LedgerReader(here).page(ledger, after));
   }
 
   @Override
   public boolean prefetchLocal(Id ledger, long after, Runnable then) {
-    return ledgers.prefetchLedger(ledger, after, then);
+    Reads page =
+        from ->
+            server
+                .replica(ledger)
+                .ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
+    return node.waiting.inAnyOrder(0, page, then);
   }
 
   @Override

@@ -276,7 +276,7 @@ public final class Replication {
   }
 
   /** Handles a lost connection: pings the peer if a local replica follows it. */
-  public void unreachable(Peer peer, String reason) {
+  public void unreachable(Peer peer) {
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.leader().filter(leader -> leader.id().equals(peer.id())).isPresent()) {
         group.election.pingLeader();

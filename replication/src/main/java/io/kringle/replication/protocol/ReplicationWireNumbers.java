@@ -10,8 +10,9 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.backup.BackupWireNumbers;
-import io.kringle.replication.ledgers.LedgerWireNumbers;
+import io.kringle.replication.backup.BackupMessage;
+import io.kringle.replication.backup.CutMessage;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.DiskMessage;
@@ -42,10 +43,11 @@ import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
-import io.kringle.replication.records.RecordWireNumbers;
-import io.kringle.replication.service.collections.CollectionWireNumbers;
-import io.kringle.replication.transactions.TransactionWireNumbers;
-import io.kringle.replication.watches.WatchWireNumbers;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.service.collections.CollectionMessage;
+import io.kringle.replication.transactions.TransactionMessage;
+import io.kringle.replication.watches.HintMessage;
+import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Schema;
 import io.kringle.spi.RestorePlan;
@@ -181,11 +183,13 @@ public final class ReplicationWireNumbers {
         .add(526, Edit.Attach.class)
         .add(527, Attachment.class);
     schema.allowFromAllClients(ClientMessage.Locate.class);
-    RecordWireNumbers.register(schema);
-    TransactionWireNumbers.register(schema);
-    WatchWireNumbers.register(schema);
-    LedgerWireNumbers.register(schema);
-    CollectionWireNumbers.register(schema);
-    BackupWireNumbers.register(schema);
+    RecordMessage.register(schema);
+    TransactionMessage.register(schema);
+    HintMessage.register(schema);
+    WatchMessage.register(schema);
+    LedgerMessage.register(schema);
+    CollectionMessage.register(schema);
+    BackupMessage.register(schema);
+    CutMessage.register(schema);
   }
 }

@@ -13,7 +13,6 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
-import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
@@ -287,8 +286,7 @@ public final class Replica implements Journal.Writer {
   /** Returns how often the arc may have lost committed changes; a restore counts several times. */
   public int recoveries() {
     int recovered = RecoveryFence.recoveries(generation());
-    Optional<RestoreMark> restore = watermark().restore();
-    return restore.isPresent() ? recovered + restore.get().plan().recoveries() : recovered;
+    return recovered + watermark().inheritedRecoveries();
   }
 
   /** Returns the highest epochs that this arc has reached, or that another has reserved. */

@@ -81,7 +81,7 @@ public final class WriteBuffer {
         .orElseGet(Found::absent);
   }
 
-  /** As {@link #stored}, but caches the result for {@link #find}. */
+  /** As {@link #stored}, but keeps the result for {@link #find}. */
   public <T extends Stored> Found<T> readAhead(Class<T> type, Id id, String key) {
     Optional<Bytes> sealed = storage.record(id, key);
     Found<T> found = open(type, sealed);

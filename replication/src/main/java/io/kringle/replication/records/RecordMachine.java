@@ -78,7 +78,7 @@ public final class RecordMachine implements StateMachine {
     return buffer.over(reader).stored(StoredState.class, id, key).or(absent());
   }
 
-  /** As {@link #read(Id, String)}, but caches the record until its write is applied. */
+  /** As {@link #read(Id, String)}, but keeps the record in memory until its write is applied. */
   public Optional<StoredState> readAhead(Id id, String key) {
     return buffer.readAhead(StoredState.class, id, key).or(absent());
   }

@@ -20,6 +20,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import java.time.Duration;
 import java.util.List;
@@ -301,5 +302,24 @@ public sealed interface RecordMessage extends ClientMessage {
     public long valueBytes() {
       return records.stream().mapToLong(KeyScan.Listed::bytes).sum();
     }
+  }
+
+  /** Registers the type numbers of these messages, and what a client needs to send them. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(136, Read.class)
+        .addCarried(137, WriteRequest.class)
+        .addCarried(147, ReadStale.class)
+        .addCarried(148, ScanRequest.class)
+        .addCarried(154, KeyScan.Listed.class)
+        .addCarried(155, ReadAll.class)
+        .addCarried(156, ReadAllReply.class)
+        .addCarried(157, ReadAllReply.At.class)
+        .addCarried(158, WriteAll.class)
+        .addCarried(344, KeyPage.class)
+        .add(349, UpdateAttempt.class)
+        .addCarried(528, ReadAttached.class)
+        .addCarried(529, AttachedReply.class);
+    RecordPermissions.declare(schema);
   }
 }

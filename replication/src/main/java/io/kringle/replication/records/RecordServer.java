@@ -56,10 +56,8 @@ public final class RecordServer {
     server.on(RecordMessage.ReadAll.class, this::readAll);
     server.on(RecordMessage.ReadStale.class, this::readStale);
 
-    server.onWrite(
-        RecordMessage.WriteRequest.class,
-        (token, write, reply) -> write(charged(token, write), reply));
-    server.onWrite(RecordMessage.WriteAll.class, this::writeAll);
+    server.on(RecordMessage.WriteRequest.class, this::write);
+    server.on(RecordMessage.WriteAll.class, this::writeAll);
   }
 
   /** Adds a listener for the records that any local replica changes. */
@@ -67,12 +65,8 @@ public final class RecordServer {
     listeners.add(listener);
   }
 
-  private static RecordMessage.WriteRequest charged(
-      Optional<String> token, RecordMessage.WriteRequest write) {
-    return write.chargedTo(token.orElse(write.token()));
-  }
-
-  private void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
+  private void write(RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> reply) {
+    RecordMessage.WriteRequest request = write.chargedTo(server.payer(write.token()));
     Id id = Id.ofKey(request.key());
     node.callers.claim(request.token());
     server.leading(id, RecordLeader.class, reply).ifPresent(here -> here.write(id, request, reply));
@@ -100,12 +94,11 @@ public final class RecordServer {
    * Drops leader hints, as the caller must look up several leaders. The reply has no room for the
    * records that the conflicts of updates bring.
    */
-  private void writeAll(
-      Optional<String> token, RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
+  private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
     Callbacks.gather(
         all.writes(),
         (RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> done) ->
-            write(charged(token, write.withoutUpdate()), done),
+            write(write.withoutUpdate(), done),
         each ->
             reply.accept(
                 new DataReply.WriteAllReply(

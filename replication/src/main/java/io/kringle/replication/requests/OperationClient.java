@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends this node's requests to the leaders for their ids, which it caches. An operation goes to
+ * Sends this node's requests to the leaders for their ids, which it remembers. An operation goes to
  * the leader in one hop; only the leader lookup is routed. So a rejection proves that a write was
  * not started, which a message that may have taken two routes could not prove.
  */

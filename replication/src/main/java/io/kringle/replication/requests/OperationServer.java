@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -28,7 +27,7 @@ public final class OperationServer {
   public final ReplicationContext node;
   public final RaftGroups groups;
 
-  private final Map<Class<? extends ClientMessage>, SenderHandler<ClientMessage>> handlers =
+  private final Map<Class<? extends ClientMessage>, Handler<ClientMessage>> handlers =
       new LinkedHashMap<>();
 
   /** The leaders of arcs that this node owns and has no replica of yet. */
@@ -46,30 +45,33 @@ public final class OperationServer {
 
   /** Receives the requests of other nodes from now on. */
   public void listen() {
-    handlers.forEach(
-        (type, handler) ->
-            node.routing.onDeliver(
-                type,
-                (delivery, request, to) -> {
-                  if (node.callers.isUnknown(delivery)
-                      && !(request instanceof ClientMessage.Locate)) {
-                    to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
-                  } else {
-                    serve(
-                        handler,
-                        delivery.origin().id(),
-                        request,
-                        reply -> to.reply(visibleTo(delivery.origin(), reply)));
-                  }
-                }));
+    handlers
+        .keySet()
+        .forEach(
+            type ->
+                node.routing.onDeliver(
+                    type,
+                    (delivery, request, to) -> {
+                      if (node.callers.isUnknown(delivery)
+                          && !(request instanceof ClientMessage.Locate)) {
+                        to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
+                      } else {
+                        serve(
+                            delivery.origin().id(),
+                            request,
+                            reply -> to.reply(visibleTo(delivery.origin(), reply)));
+                      }
+                    }));
   }
 
-  private void serve(
-      SenderHandler<ClientMessage> handler,
-      Id sender,
-      ClientMessage request,
-      Consumer<ClientMessage.Reply> reply) {
-    node.callers.serve(sender, () -> handler.serve(sender, request, reply));
+  /** Serves a request of this node. */
+  public void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    serve(node.self().id(), request, reply);
+  }
+
+  private void serve(Id sender, ClientMessage request, Consumer<ClientMessage.Reply> reply) {
+    Handler<ClientMessage> handler = Objects.requireNonNull(handlers.get(request.getClass()));
+    node.callers.serve(sender, () -> handler.serve(request, reply));
   }
 
   private ClientMessage.Reply visibleTo(Peer caller, ClientMessage.Reply reply) {
@@ -79,16 +81,9 @@ public final class OperationServer {
         : reply;
   }
 
-  /** Registers a request whose handler needs to know the sender. */
-  public <M extends ClientMessage> void onFrom(Class<M> type, SenderHandler<M> handler) {
-    handlers.put(
-        type, (sender, request, reply) -> handler.serve(sender, type.cast(request), reply));
-  }
-
   /** Registers a request, before {@link #listen}. */
-  public <M extends ClientMessage> void on(
-      Class<M> type, BiConsumer<M, Consumer<ClientMessage.Reply>> handler) {
-    handlers.put(type, (sender, request, reply) -> handler.accept(type.cast(request), reply));
+  public <M extends ClientMessage> void on(Class<M> type, Handler<M> handler) {
+    handlers.put(type, (request, reply) -> handler.serve(type.cast(request), reply));
   }
 
   /** Registers a request that only the leader of its id serves. */
@@ -101,28 +96,19 @@ public final class OperationServer {
                 .ifPresent(here -> handler.serve(here, request, reply)));
   }
 
-  /** Registers a request that takes space. Its sender matters only while space is short. */
-  public <M extends ClientMessage> void onWrite(Class<M> type, WriteHandler<M> handler) {
-    handlers.put(
-        type,
-        (sender, request, reply) ->
-            handler.serve(
-                node.spaceShares.isCounting()
-                    ? node.callers.ofClient.apply(sender)
-                    : Optional.empty(),
-                type.cast(request),
-                reply));
+  /**
+   * Returns the token whose space the current request takes. A client's own token replaces the one
+   * that it claims, and is looked up only while space is short.
+   */
+  public String payer(String claimed) {
+    return node.spaceShares.isCounting()
+        ? node.callers.ofClient.apply(node.callers.sender()).orElse(claimed)
+        : claimed;
   }
 
-  /** Serves a request that takes space. */
-  public interface WriteHandler<M> {
-    /** A client's {@code token} replaces the one that its request claims. */
-    void serve(Optional<String> token, M request, Consumer<ClientMessage.Reply> reply);
-  }
-
-  /** Serves a request of a known sender. */
-  public interface SenderHandler<M> {
-    void serve(Id sender, M request, Consumer<ClientMessage.Reply> reply);
+  /** Serves a type of request. */
+  public interface Handler<M> {
+    void serve(M request, Consumer<ClientMessage.Reply> reply);
   }
 
   /** Serves a request at the leader of its id. */
@@ -150,11 +136,6 @@ public final class OperationServer {
   /** Returns the local replica of an id, whether or not it leads. */
   public Optional<Replica> replica(Id id) {
     return groups.at(id).map(group -> group.replica);
-  }
-
-  public void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
-    serve(
-        Objects.requireNonNull(handlers.get(request.getClass())), node.self().id(), request, reply);
   }
 
   private void locate(ClientMessage.Locate request, Consumer<ClientMessage.Reply> reply) {

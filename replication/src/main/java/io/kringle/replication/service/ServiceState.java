@@ -47,18 +47,18 @@ public interface ServiceState {
     return false;
   }
 
-  /** Estimates the heap of the state in constant time, without its caches. */
+  /** Estimates the heap of the state in constant time, without its cached bytes. */
   default long heapBytes() {
     return 0;
   }
 
-  /** Estimates the heap that {@link #dropCaches} frees, in constant time. */
+  /** Estimates the heap that {@link #dropCached} frees, in constant time. */
   default long cachedBytes() {
     return 0;
   }
 
   /** Drops whatever the state can read again when it needs it. */
-  default void dropCaches() {}
+  default void dropCached() {}
 
   /** Called when the state is dropped. Its timers and open requests end without its help. */
   default void end() {}

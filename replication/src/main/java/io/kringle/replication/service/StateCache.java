@@ -243,12 +243,12 @@ final class StateCache<S extends ServiceState> {
     }
 
     @Override
-    public void dropCaches() {
+    public void dropCached() {
       if (requiredBytes() == 0) {
         evict(context);
       } else {
         context.receipts.dropCache();
-        context.guard(state::dropCaches);
+        context.guard(state::dropCached);
       }
     }
 

@@ -1,11 +1,16 @@
 package io.kringle.replication.watches;
 
+import static io.kringle.common.access.Role.READ;
+
 import io.kringle.common.Ranges;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.records.RecordPermissions;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Requirement;
+import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Optional;
 
@@ -126,4 +131,35 @@ public sealed interface HintMessage extends ClientMessage {
 
   /** The response to a push. */
   record Noted() implements HintMessage, Reply {}
+
+  /** Registers the type numbers of these messages, and what a client needs to send them. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(530, Cell.class)
+        .addCarried(531, Hint.class)
+        .addCarried(532, Subscribe.class)
+        .addCarried(533, Collect.class)
+        .addCarried(534, CollectArc.class)
+        .addCarried(535, Recall.class)
+        .addCarried(536, Report.class)
+        .addCarried(537, Gap.class)
+        .addCarried(538, ArcReport.class)
+        .addCarried(539, Raise.class)
+        .addCarried(540, Notify.class)
+        .addCarried(541, Noted.class)
+        .addCarried(542, Survey.class);
+    schema
+        .allowFromClients(Subscribe.class, HintMessage::subscribe)
+        .allowFromClients(Survey.class, survey -> RecordPermissions.read(survey.prefix()))
+        .allowFromAllClients(Noted.class);
+  }
+
+  /** Hints reveal keys, and a client takes no part in the tree. */
+  private static Requirement subscribe(Subscribe request) {
+    return Requirement.rule(
+            "for its own watches",
+            sender -> request.relay().isEmpty() && request.subscriber().isEmpty())
+        .and(Requirement.role(READ))
+        .and(Requirement.each(request.prefixes(), RecordPermissions::read));
+  }
 }

@@ -85,12 +85,11 @@ public final class HintTree {
                     .toList()));
     node.onDataReplaced(history::interrupt);
     groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
-    server.onFrom(
+    server.onLeader(
         WatchMessage.WatchRequest.class,
-        (sender, request, reply) ->
-            server
-                .leading(request.at(), WatchLeader.class, reply)
-                .ifPresent(here -> here.watch(sender, request, reply)));
+        WatchMessage.WatchRequest::at,
+        WatchLeader.class,
+        WatchLeader::watch);
     server.onLeader(
         HintMessage.CollectArc.class,
         HintMessage.CollectArc::at,

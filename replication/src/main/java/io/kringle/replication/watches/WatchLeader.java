@@ -28,7 +28,8 @@ final class WatchLeader implements LeaderDuty {
     this.hints = new HintSource(replica, history);
   }
 
-  void watch(Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    Id sender = replica.node.callers.sender();
     ReadQueue.Read poll = leader.unlessRestoring(reply -> watches.handle(sender, request, reply));
     Reads rows = from -> watches.dryRun(from, request);
     if (request.exact()) {

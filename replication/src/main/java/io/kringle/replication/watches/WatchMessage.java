@@ -5,9 +5,11 @@ import io.kringle.common.Ranges;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.records.RecordPermissions;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
 import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +69,7 @@ public sealed interface WatchMessage extends ClientMessage {
       return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey, lagMillis);
     }
 
-    /** Whether the watcher only needs to know which versions may be outdated, as a cache does. */
+    /** Whether the watcher only needs to know which versions may be outdated. */
     public boolean isInvalidation() {
       return !exact && !values;
     }
@@ -121,5 +123,14 @@ public sealed interface WatchMessage extends ClientMessage {
       Ranges.notNegative("a version", version);
       MediaType.check(contentType);
     }
+  }
+
+  /** Registers the type numbers of these messages, and what a client needs to send them. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(162, WatchRequest.class)
+        .addCarried(163, WatchReply.class)
+        .addCarried(164, Change.class);
+    schema.allowFromClients(WatchRequest.class, watch -> RecordPermissions.read(watch.text()));
   }
 }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -23,10 +22,16 @@ import io.kringle.common.HeapShares;
 import io.kringle.node.fixture.NodeThatKnowsInternals;
 import io.kringle.node.fixture.NodeThatKnowsLogback;
 import io.kringle.node.fixture.OwnHeapBudget;
+import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.raft.fixture.ConsensusThatKnowsADuty;
 import io.kringle.replication.requests.fixture.RequestsThatKnowSubjects;
 import io.kringle.ring.World;
 import io.kringle.ring.fixture.RingThatKnowsItsUsers;
+import io.kringle.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -34,6 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Libraries, internals and shared resources stay where they belong, and cycles stay small. */
 final class ArchitectureTest {
@@ -118,7 +124,8 @@ final class ArchitectureTest {
   /** The types of the subjects that lie outside their packages: their APIs and their formats. */
   private static final String TYPES_OF_SUBJECTS =
       "io[.]kringle[.]replication[.](Records|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
-          + "|messages[.](DataReply|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
+          + "|CollectionKind|CommandId|Suspen.*"
+          + "|messages[.](DataReply|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
 
   private static final ArchRule THE_CORE_KNOWS_NO_SUBJECT =
       noClasses()
@@ -163,35 +170,40 @@ final class ArchitectureTest {
                 .toList());
   }
 
-  @Test
-  void replicationNamesNeitherCachesNorLeases() {
-    assertThat(namesOfFeatures(KRINGLE)).isEmpty();
-  }
+  @ParameterizedTest
+  @FieldSource("SUBJECTS")
+  void aSubjectHasItsMessagesClientAndLeaderAndRegistersThem(String subject) {
+    Set<JavaClass> own =
+        KRINGLE.getPackage("io.kringle.replication." + subject).getClassesInPackageTree();
 
-  /** A leader's own read lease is singular, and {@code dropCaches} frees the heap of any state. */
-  private static List<String> namesOfFeatures(JavaClasses classes) {
-    return classes.stream()
-        .filter(type -> type.getName().startsWith("io.kringle.replication."))
-        .flatMap(
-            type ->
-                Stream.concat(
-                    Stream.of(type.getSimpleName()),
-                    type.getMembers().stream().map(JavaMember::getName)))
-        .filter(
-            name -> name.matches(".*(caches|Caches|CACHES|Leases|(?<![a-zA-Z])(leases|LEASES)).*"))
-        .filter(name -> !name.contains("dropCaches"))
-        .distinct()
-        .toList();
+    assertThat(own)
+        .anyMatch(type -> type.isAssignableTo(ClientMessage.class))
+        .anyMatch(type -> type.isAssignableTo(LeaderDuty.class));
+    assertThat(own.stream().flatMap(type -> type.getMethodCallsFromSelf().stream()))
+        .extracting(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
+        .contains("Schema.addCarried", "Subjects.addDuty", "OperationServer.onLeader")
+        .containsAnyOf("OperationClient.call", "OperationClient.execute");
   }
 
   @Test
-  void detectsCoreThatKnowsSubjectsOrFeatures() {
+  void replicationNamesNeitherCachesNorLeases() throws IOException {
+    try (Stream<Path> files = Files.walk(Checkout.root().resolve("replication/src/main/java"))) {
+      assertThat(files.filter(Files::isRegularFile))
+          .isNotEmpty()
+          .allSatisfy(file -> assertThat(FeatureNames.in(file)).isEmpty());
+    }
+  }
+
+  @Test
+  void detectsCoreThatKnowsSubjectsOrFeatures() throws IOException {
     JavaClasses broken = new ClassFileImporter().importClasses(RequestsThatKnowSubjects.class);
 
     assertThat(
             THE_CORE_KNOWS_NO_SUBJECT.evaluate(broken).getFailureReport().getDetails().toString())
-        .contains("RecordLeader", "Ledgers", "Entry$Put");
-    assertThat(namesOfFeatures(broken)).containsExactlyInAnyOrder("includesCaches", "leases");
+        .contains("RecordLeader", "Ledgers", "Entry$Put", "CollectionKind");
+    String source = RequestsThatKnowSubjects.class.getName().replace('.', '/') + ".java";
+    assertThat(FeatureNames.in(Checkout.root().resolve("tools/checks/src/test/java/" + source)))
+        .containsExactly("near cache", "lease", "caches", "leases");
   }
 
   @Test

@@ -266,7 +266,7 @@ final class TokenSharesTest {
     }
 
     @Override
-    public void dropCaches() {}
+    public void dropCached() {}
 
     @Override
     public boolean canUnload() {

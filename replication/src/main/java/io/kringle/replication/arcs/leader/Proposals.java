@@ -2,7 +2,6 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
-import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
@@ -149,15 +148,13 @@ public final class Proposals {
 
   /** Whether an entry counts against a token's share of space. Disposable data yields anyway. */
   private boolean takesShare(Entry entry) {
-    return replica.node.spaceShares.isCounting()
-        && entry.hasValue()
-        && entry.collectionKind().filter(CollectionKind::isDisposable).isEmpty();
+    return replica.node.spaceShares.isCounting() && entry.hasValue() && !entry.isDisposable();
   }
 
   /** Returns the pressure from which an entry must wait. */
   private static WritePressure delayingPressure(Entry entry) {
-    boolean isUrgent = entry.collectionKind().filter(CollectionKind::isUrgent).isPresent();
-    return entry.hasValue() && !isUrgent ? WritePressure.HIGH : WritePressure.STALLED;
+
+    return entry.hasValue() && !entry.isUrgent() ? WritePressure.HIGH : WritePressure.STALLED;
   }
 
   private ClientMessage.OutOfSpace outOfSpace() {

@@ -67,11 +67,16 @@ public sealed interface Entry extends Message {
     return this instanceof Collect;
   }
 
-  /** Returns the kind of the collection that the entry changes, if any. */
-  default Optional<CollectionKind> collectionKind() {
+  /** Whether the entry changes data that the ring can do without. */
+  default boolean isDisposable() {
     return this instanceof ChangeCollection change
-        ? Optional.of(CollectionKind.of(change.collection()))
-        : Optional.empty();
+        && CollectionKind.of(change.collection()).isDisposable();
+  }
+
+  /** Whether the entry must not wait behind a backlog of other data. */
+  default boolean isUrgent() {
+    return this instanceof ChangeCollection change
+        && CollectionKind.of(change.collection()).isUrgent();
   }
 
   /** Returns the id of the single record, ledger or collection that the entry changes, if any. */

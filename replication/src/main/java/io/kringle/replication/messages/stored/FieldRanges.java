@@ -95,10 +95,8 @@ public final class FieldRanges {
 
   public static Optional<String> validateTtl(Optional<Duration> timeToLive) {
     return timeToLive
-        .filter(
-            bootId ->
-                bootId.compareTo(Records.MIN_TTL) < 0 || bootId.compareTo(Records.MAX_TTL) > 0)
-        .map(bootId -> "a time to live must be between 1 ms and 100 years, was " + bootId);
+        .filter(ttl -> ttl.compareTo(Records.MIN_TTL) < 0 || ttl.compareTo(Records.MAX_TTL) > 0)
+        .map(ttl -> "a time to live must be between 1 ms and 100 years, was " + ttl);
   }
 
   /** Returns the size of a write's keys and value. */

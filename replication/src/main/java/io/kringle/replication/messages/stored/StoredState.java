@@ -158,7 +158,7 @@ public record StoredState(
     return intent.isPresent() && !write.is(Edit.Settle.class);
   }
 
-  /** Returns the log index of the last entry that a watch or a near cache must hear of. */
+  /** Returns the log index of the last entry that a watch must hear of. */
   public long announced() {
     return intent.isPresent() ? index : changed;
   }

@@ -54,6 +54,11 @@ public record TombstoneWatermark(
     return restore.isPresent() && !restore.get().isFinished();
   }
 
+  /** Returns the recoveries that the arc has taken over with restored data. */
+  public int inheritedRecoveries() {
+    return restore.isPresent() ? restore.get().plan().recoveries() : 0;
+  }
+
   /** Returns the watermark after a step of a restore. A step out of turn has no effect. */
   public TombstoneWatermark after(Entry.MarkRestore entry) {
     Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));

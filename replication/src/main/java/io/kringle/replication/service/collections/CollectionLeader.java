@@ -44,8 +44,9 @@ final class CollectionLeader implements LeaderDuty {
    * Passes a request to a collection's handler. The reply is sent only after leadership is
    * confirmed, as a newer leader may have changed the collection.
    */
-  void handle(
-      Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+  void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    Id sender = replica.node.callers.sender();
+    replica.node.callers.claim(ask.token());
     Id id = ask.collection();
     Optional<Message> request = collections.decode(ask.request());
     Runnable start =

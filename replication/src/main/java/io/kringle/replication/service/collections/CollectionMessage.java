@@ -7,6 +7,7 @@ import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
+import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import java.util.Optional;
 
@@ -79,5 +80,17 @@ public sealed interface CollectionMessage extends ClientMessage {
     public CollectionRejected(Failure.Kind kind, String reason) {
       this(kind, reason, false);
     }
+  }
+
+  /** Registers the type numbers of these messages, and what a client needs to send them. */
+  static void register(Schema schema) {
+    schema
+        .addCarried(166, CollectionRejected.class)
+        .addCarried(168, DeleteCollection.class)
+        .addCarried(309, CollectionRequest.class)
+        .addCarried(310, CollectionReply.class)
+        .add(501, CommandId.class);
+    // The feature that owns a collection declares what its requests require.
+    schema.allowFromAllClients(CollectionRequest.class);
   }
 }

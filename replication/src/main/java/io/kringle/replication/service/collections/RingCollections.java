@@ -61,14 +61,11 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
     node.onLeadershipChanged(handlers::leadershipChanged);
     server.groups.subjects.addMachine(CollectionMachine::new);
     server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
-    server.onFrom(
+    server.onLeader(
         CollectionMessage.CollectionRequest.class,
-        (sender, request, reply) -> {
-          node.callers.claim(request.token());
-          server
-              .leading(request.collection(), CollectionLeader.class, reply)
-              .ifPresent(here -> here.handle(sender, request, reply));
-        });
+        CollectionMessage.CollectionRequest::collection,
+        CollectionLeader.class,
+        CollectionLeader::handle);
     server.onLeader(
         CollectionMessage.DeleteCollection.class,
         CollectionMessage.DeleteCollection::collection,

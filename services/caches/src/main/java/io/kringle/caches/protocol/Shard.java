@@ -351,7 +351,7 @@ final class Shard implements ServiceState {
   }
 
   @Override
-  public void dropCaches() {
+  public void dropCached() {
     references.clear();
   }
 

@@ -289,7 +289,7 @@ final class ColdBacklogTest {
   private record Ballast(long requiredBytes, long cachedBytes) implements LeaderMemory.MemoryUser {
 
     @Override
-    public void dropCaches() {}
+    public void dropCached() {}
 
     @Override
     public boolean canUnload() {

@@ -119,7 +119,7 @@ final class FairQueue {
     return cachedBytes;
   }
 
-  void dropCaches() {
+  void dropCached() {
     byName.values().forEach(TenantQueue::dropCache);
   }
 

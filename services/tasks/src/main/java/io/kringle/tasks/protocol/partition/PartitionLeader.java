@@ -140,9 +140,9 @@ public final class PartitionLeader implements ServiceState {
   }
 
   @Override
-  public void dropCaches() {
-    partition.fairQueue.dropCaches();
-    completer.dropCaches();
+  public void dropCached() {
+    partition.fairQueue.dropCached();
+    completer.dropCached();
   }
 
   /** Returns whether the partition has no work to do and no status to report. */

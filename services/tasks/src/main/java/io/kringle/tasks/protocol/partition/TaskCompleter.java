@@ -178,7 +178,7 @@ final class TaskCompleter {
     return outcomes.cachedBytes() + dead.cachedBytes();
   }
 
-  void dropCaches() {
+  void dropCached() {
     outcomes.dropCache();
     dead.dropCache();
   }
