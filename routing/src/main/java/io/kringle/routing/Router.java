@@ -5,6 +5,7 @@ import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Codec;
+import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
@@ -85,7 +86,14 @@ public final class Router implements Routing {
       RingView ring,
       RouterConfig config,
       SecureRoutingConfig security) {
-    World world = new RelayingWorld(network, this::sendOrRelay);
+    // The messages of the layers above the ring pass through the relay.
+    World world =
+        new ForwardingWorld(network) {
+          @Override
+          public boolean send(Peer to, Message message) {
+            return relay.send(to, message);
+          }
+        };
     this.self = ring.self();
     this.codec = codec;
     this.ring = ring;
@@ -141,10 +149,6 @@ public final class Router implements Routing {
       relay.enable(listener);
     }
     return node.world;
-  }
-
-  private boolean sendOrRelay(Peer to, Message message) {
-    return relay.send(to, message);
   }
 
   @Override

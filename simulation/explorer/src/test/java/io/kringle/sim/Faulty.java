@@ -1,13 +1,13 @@
 package io.kringle.sim;
 
 import io.kringle.common.Timer;
+import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.messages.RoutingMessage;
-import io.kringle.testkit.ForwardingWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;

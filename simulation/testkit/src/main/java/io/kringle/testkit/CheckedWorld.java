@@ -1,6 +1,7 @@
 package io.kringle.testkit;
 
 import io.kringle.common.Timer;
+import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.World;
 import java.time.Duration;
 

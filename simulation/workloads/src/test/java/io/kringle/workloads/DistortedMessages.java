@@ -2,11 +2,11 @@ package io.kringle.workloads;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
+import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
-import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.MessageMutator;
 import java.time.Duration;
 import java.util.Optional;

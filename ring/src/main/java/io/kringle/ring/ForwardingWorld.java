@@ -1,21 +1,11 @@
-package io.kringle.testkit;
+package io.kringle.ring;
 
 import io.kringle.common.Timer;
-import io.kringle.ring.Endpoint;
-import io.kringle.ring.Event;
-import io.kringle.ring.HostResolver;
-import io.kringle.ring.Links;
-import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
-import io.kringle.ring.TimeOfDay;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/**
- * Wraps a node's environment in tests. It forwards every call that a subclass does not override.
- */
+/** Wraps a node's environment, and forwards every call that a subclass does not override. */
 public class ForwardingWorld implements World {
   private final World world;
 
