@@ -57,6 +57,20 @@ public sealed interface Result<T> {
     return this instanceof Ok<T>;
   }
 
+  /** Whether the operation has failed in this way. */
+  default boolean hasFailed(Failure.Kind kind) {
+    return this instanceof Failed<T> failed && failed.failure().kind() == kind;
+  }
+
+  /** Passes the value or the failure to its action. */
+  default void ifOkOrElse(Consumer<? super T> ifOk, Consumer<Failure> ifFailed) {
+    if (this instanceof Ok<T> ok) {
+      ifOk.accept(ok.value());
+    } else {
+      ifFailed.accept(((Failed<T>) this).failure());
+    }
+  }
+
   /** Continues an asynchronous operation with the value, or completes it with the failure. */
   default <R> void proceed(Consumer<Result<R>> done, Consumer<? super T> next) {
     if (this instanceof Ok<T> ok) {

@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 
 /**
@@ -20,12 +21,7 @@ public record CollectionKind(int number) {
   private static final int LAST_DISPOSABLE = 49;
 
   public CollectionKind {
-    if (number < 0 || number > MASK) {
-      throw new IllegalArgumentException(
-          "the number that identifies a kind of replicated collection must be between 0 and 255,"
-              + " was "
-              + number);
-    }
+    Ranges.within("the number that identifies a kind of replicated collection", number, 0, MASK);
   }
 
   /**

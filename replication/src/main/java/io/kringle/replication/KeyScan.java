@@ -2,6 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
@@ -40,10 +41,7 @@ public record KeyScan(
   /** Checks the limit. */
   public KeyScan {
     skipped = List.copyOf(skipped);
-    if (limit < 1 || limit > MAX_LIMIT) {
-      throw new IllegalArgumentException(
-          "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
-    }
+    Ranges.within("the page limit", limit, 1, MAX_LIMIT);
   }
 
   /** Creates a scan of the records that have a value. */

@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import io.kringle.common.Ranges;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -32,10 +33,7 @@ public record Endpoint(String host, int port) {
       throw new IllegalArgumentException(
           "a host must have between 1 and " + MAX_HOST + " characters");
     }
-    if (port < 0 || port > MAX_PORT) {
-      throw new IllegalArgumentException(
-          "port must be between 0 and " + MAX_PORT + ", was " + port);
-    }
+    Ranges.within("port", port, 0, MAX_PORT);
   }
 
   /**

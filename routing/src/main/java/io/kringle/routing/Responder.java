@@ -17,10 +17,6 @@ public interface Responder {
 
   /** Replies with the value of a result, or fails with its failure. */
   default void complete(Result<? extends Message> result) {
-    if (result instanceof Result.Ok<? extends Message> ok) {
-      reply(ok.value());
-    } else if (result instanceof Result.Failed<?> failed) {
-      fail(failed.failure());
-    }
+    result.ifOkOrElse(this::reply, this::fail);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.cli.backup;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.PartialReads;
@@ -11,7 +12,6 @@ import io.kringle.http.model.BackupJson;
 import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
-import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -112,16 +112,8 @@ final class HttpBackupEndpoint implements BackupEndpoint {
           throw failure;
         }
         System.err.println("  retrying: " + failure.getMessage());
-        sleep(Duration.ofSeconds(1).toNanos());
+        NanoDeadlines.sleep(Duration.ofSeconds(1));
       }
-    }
-  }
-
-  static void sleep(long nanos) {
-    try {
-      Pause.of(Duration.ofNanos(nanos));
-    } catch (InterruptedException e) {
-      throw CommandFailure.interrupted();
     }
   }
 }

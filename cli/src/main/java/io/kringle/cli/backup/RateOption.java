@@ -1,7 +1,9 @@
 package io.kringle.cli.backup;
 
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.common.RateLimiter;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Option;
@@ -42,7 +44,7 @@ final class RateOption {
     public void accept(long bytes) {
       // The transfer of these bytes began when the previous call returned.
       limiter.take(bytes - previousBytes, previousAt);
-      HttpBackupEndpoint.sleep(limiter.delay(System.nanoTime()));
+      NanoDeadlines.sleep(Duration.ofNanos(limiter.delay(System.nanoTime())));
       previousBytes = bytes;
       previousAt = System.nanoTime();
     }

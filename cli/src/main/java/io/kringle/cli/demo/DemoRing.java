@@ -3,6 +3,7 @@ package io.kringle.cli.demo;
 import io.kringle.Kringle;
 import io.kringle.NodeInfo;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.common.io.FileTrees;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.JvmNode;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,10 +181,8 @@ final class DemoRing implements AutoCloseable {
       embedded.ifPresent(Kringle::close);
       processes.values().forEach(JvmNode::kill);
     }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      FileTrees.delete(directory);
     } catch (IOException | UncheckedIOException leftBehind) {
       if (Files.exists(directory)) {
         System.err.println(

@@ -5,6 +5,7 @@ import io.kringle.RingMember;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.security.MovedIds;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -16,7 +17,6 @@ import io.kringle.node.operations.RebalanceEndpoint;
 import io.kringle.node.operations.RebalancePlan;
 import io.kringle.spi.MoveService;
 import io.kringle.spi.MoveService.Status;
-import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,11 +96,7 @@ final class HttpRebalanceEndpoint implements RebalanceEndpoint {
 
   @Override
   public void sleep(Duration time) {
-    try {
-      Pause.of(time);
-    } catch (InterruptedException interrupt) {
-      throw CommandFailure.interrupted();
-    }
+    NanoDeadlines.sleep(time);
   }
 
   @Override

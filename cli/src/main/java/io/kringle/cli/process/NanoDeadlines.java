@@ -1,5 +1,8 @@
 package io.kringle.cli.process;
 
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.testkit.Pause;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +31,15 @@ public final class NanoDeadlines {
       return true;
     } catch (ExecutionException | TimeoutException noResult) {
       return future.isDone();
+    }
+  }
+
+  /** Sleeps, and fails the command if the thread is interrupted. */
+  public static void sleep(Duration time) {
+    try {
+      Pause.of(time);
+    } catch (InterruptedException interrupt) {
+      throw CommandFailure.interrupted();
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.common.LogThrottle;
 import io.kringle.common.io.ConnectionFailures;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.Invitation;
@@ -111,7 +112,7 @@ public final class EnrollmentServer implements AutoCloseable {
             1,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            EnrollmentServer::daemon);
+            DaemonThreads.named("kringle-invitation"));
     try {
       while (issuer.isOpen()) {
         acceptOne(threads, invitation, issuer);
@@ -123,12 +124,6 @@ public final class EnrollmentServer implements AutoCloseable {
       awaitResponses(threads);
     }
     return issuer.result();
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "kringle-invitation");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void acceptOne(ExecutorService threads, Invitation invitation, Issuer issuer)

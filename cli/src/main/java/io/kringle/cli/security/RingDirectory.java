@@ -3,6 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.auth.InitialTokens;
 import io.kringle.auth.Tokens;
 import io.kringle.common.access.Role;
+import io.kringle.common.io.FileTrees;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.node.files.SecretFile;
 import io.kringle.transport.identity.RingKey;
@@ -13,13 +14,11 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes the files of a new ring. Only the owner can read any of them, and none names an absolute
@@ -99,9 +98,7 @@ final class RingDirectory {
       fill(partial);
       Files.move(partial, directory);
     } finally {
-      if (Files.exists(partial)) {
-        delete(partial);
-      }
+      FileTrees.delete(partial);
     }
   }
 
@@ -160,13 +157,5 @@ final class RingDirectory {
     return founders.stream()
         .map(node -> "\"" + node.ring() + "\"")
         .collect(Collectors.joining(", "));
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 }

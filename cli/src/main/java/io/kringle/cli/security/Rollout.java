@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.kringle.NodeInfo;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -14,7 +15,6 @@ import io.kringle.http.model.RingJson;
 import io.kringle.node.files.SecretFile;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
-import io.kringle.testkit.Pause;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admitted;
 import io.kringle.transport.identity.SigningKey;
@@ -158,11 +158,7 @@ final class Rollout {
     long since = System.nanoTime();
     Optional<String> obstacle;
     do {
-      try {
-        Pause.of(POLL_INTERVAL);
-      } catch (InterruptedException interrupted) {
-        throw CommandFailure.interrupted();
-      }
+      NanoDeadlines.sleep(POLL_INTERVAL);
       obstacle = obstacle(client, issued);
     } while (obstacle.isPresent() && System.nanoTime() - since < timeout.toNanos());
     if (obstacle.isPresent()) {

@@ -3,6 +3,7 @@ package io.kringle.cli.worker;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.process.ProcessTree;
 import io.kringle.cli.process.Watchdog;
+import io.kringle.common.io.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -25,13 +26,7 @@ final class CommandGuard implements AutoCloseable {
   private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(200);
 
   private final ScheduledThreadPoolExecutor renewals =
-      new ScheduledThreadPoolExecutor(
-          1,
-          task -> {
-            Thread thread = new Thread(task, "kringle-renewals");
-            thread.setDaemon(true);
-            return thread;
-          });
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.named("kringle-renewals"));
 
   /** Guarded by this. */
   private @Nullable Watchdog current;

@@ -7,6 +7,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.WorkJson;
 import io.kringle.node.config.NodeConfig;
@@ -101,13 +102,7 @@ public final class CommandWorker {
     this.parser = parser;
     this.slots = new Semaphore(options.concurrency);
     this.executor =
-        Executors.newFixedThreadPool(
-            options.concurrency,
-            run -> {
-              Thread thread = new Thread(run, "command");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newFixedThreadPool(options.concurrency, DaemonThreads.named("command"));
   }
 
   /** Works until the process is terminated, also across restarts of the node. */

@@ -13,6 +13,7 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.cli.Golden;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
+import io.kringle.common.Sha256;
 import io.kringle.node.Schemas;
 import io.kringle.node.operations.BackupFormat;
 import io.kringle.node.operations.BlobFrames;
@@ -180,8 +181,7 @@ final class BackupFormatTest {
     writer.write(BackupFormat.SECTION, new byte[2 * Id.BYTES]);
     writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 3_000, 2, 0, List.of())));
     writer.write(BackupFormat.FINISHED, new byte[0]);
-    Manifest manifest =
-        Manifest.of(BLOB.length(), Manifest.newDigest().digest(BLOB.getBytes(UTF_8)));
+    Manifest manifest = Manifest.of(BLOB.length(), Sha256.newDigest().digest(BLOB.getBytes(UTF_8)));
     writer.write(
         BackupFormat.BLOB, new BlobFrames.Header(manifest.id().hex(), BLOB.length(), 2).encode());
     for (String chunk : chunks) {
@@ -217,7 +217,7 @@ final class BackupFormatTest {
   @Test
   void aFileWithBlobsMustHaveTheContentOfEachBlobThatItLists() throws IOException {
     byte[] content = BLOB.getBytes(UTF_8);
-    BlobId id = Manifest.of(content.length, Manifest.newDigest().digest(content)).id();
+    BlobId id = Manifest.of(content.length, Sha256.newDigest().digest(content)).id();
     var entry =
         new CatalogItem.Entry(
             id, 7, 2, 0, List.of("model"), List.of(), List.of(), UnknownFields.NONE);

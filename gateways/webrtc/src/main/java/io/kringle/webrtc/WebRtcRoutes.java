@@ -26,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -109,10 +108,7 @@ public final class WebRtcRoutes implements RouteProvider {
   }
 
   private static Signalling admit(Request request) {
-    Optional<String> denial = request.caller().nameDenial(PUBLISH, NAME);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get());
-    }
+    ProblemException.forbidIf(request.caller().nameDenial(PUBLISH, NAME));
     requireEnabled(request);
     return Signalling.of(request.context().frontend());
   }

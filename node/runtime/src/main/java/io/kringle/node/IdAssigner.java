@@ -131,15 +131,7 @@ final class IdAssigner {
     waiting.remove(next);
     Responder responder = next.responder();
     if (!context.ring().owns(next.request().sector().from())) {
-      ask(
-          next.request(),
-          result -> {
-            if (result instanceof Result.Ok<Message> ok) {
-              responder.reply(ok.value());
-            } else if (result instanceof Result.Failed<Message> failed) {
-              responder.fail(failed.failure());
-            }
-          });
+      ask(next.request(), result -> responder.complete(result));
     } else {
       IdClaim joiner = next.request().joiner();
       Id id = choose(next.request(), nodes);

@@ -172,8 +172,7 @@ final class MemberMonitor {
   }
 
   private static boolean isOverload(Result<Message> result) {
-    return result instanceof Result.Failed<Message> failed
-        && failed.failure().kind() == Failure.Kind.OVERLOADED;
+    return result.hasFailed(Failure.Kind.OVERLOADED);
   }
 
   private void accept(NodeMessage.MemberReply reply) {

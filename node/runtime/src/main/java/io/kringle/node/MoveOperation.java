@@ -153,8 +153,7 @@ final class MoveOperation {
 
   /** The advice of a refused leave is for an operator who removes the node. */
   private static Result<Integer> explained(Result<Integer> left) {
-    return left instanceof Result.Failed<Integer> failed
-            && failed.failure().kind() == Failure.Kind.REFUSED
+    return left.hasFailed(Failure.Kind.REFUSED)
         ? Result.failed(Failure.Kind.REFUSED, "too few nodes were reachable to take over its data")
         : left;
   }

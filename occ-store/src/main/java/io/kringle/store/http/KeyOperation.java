@@ -90,10 +90,7 @@ record KeyOperation(String key, Optional<StoreWrite> write) {
 
   /** Rejects a caller that lacks the role or the prefix with 403. */
   void authorize(Grant caller) {
-    Optional<String> denial = caller.keyDenial(isRead() ? READ : WRITE, key);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get());
-    }
+    ProblemException.forbidIf(caller.keyDenial(isRead() ? READ : WRITE, key));
   }
 
   static StoreJson.Result found(StoreEntry entry, long version) {

@@ -198,10 +198,7 @@ public final class TopicRoutes implements RouteProvider {
   private static CompletionStage<Response> list(Request request) {
     Grant caller = request.caller();
     String prefix = request.query().text("prefix").orElse("");
-    Optional<String> denial = caller.nameDenial(MONITOR, prefix);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get());
-    }
+    ProblemException.forbidIf(caller.nameDenial(MONITOR, prefix));
     Predicate<String> isVisible = topic -> caller.topicDenial(MONITOR, topic).isEmpty();
     return ok(
         request

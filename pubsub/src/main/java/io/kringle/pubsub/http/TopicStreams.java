@@ -96,15 +96,12 @@ final class TopicStreams {
   }
 
   private static void authorize(Grant caller, String topic, SubscriptionQuery options) {
-    Optional<String> denial =
+    ProblemException.forbidIf(
         options.consumes()
             ? caller
                 .topicDenial(Role.WORK, topic)
                 .map(reason -> reason + ", which groups, durable subscriptions and anycasts need")
-            : caller.topicDenial(Role.READ, topic);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get());
-    }
+            : caller.topicDenial(Role.READ, topic));
   }
 
   private static byte[] joined(Optional<String> group, Optional<String> ackPath) {

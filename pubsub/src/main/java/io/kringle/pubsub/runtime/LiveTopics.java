@@ -19,6 +19,7 @@ import io.kringle.TopicStatus;
 import io.kringle.TopicSubscription;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
@@ -120,10 +121,7 @@ record LiveTopics(
   }
 
   private KringleFuture<List<TopicMessage>> read(String dead, long after) {
-    if (after < 0) {
-      throw new IllegalArgumentException(
-          "the sequence number 'after' must be at least 0, was " + after);
-    }
+    Ranges.notNegative("the sequence number 'after'", after);
     return calls
         .<List<TopicOperations.Event>>ask(
             "topic_manage", (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))

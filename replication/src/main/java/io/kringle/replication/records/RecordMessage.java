@@ -126,12 +126,6 @@ public sealed interface RecordMessage extends ClientMessage {
       Ranges.atLeast("a limit", 1, limit);
       withAlarms &= keysOnly;
     }
-
-    /** Creates a request for the records that have a value. */
-    public ScanRequest(
-        Id id, Id to, String prefix, String from, int limit, boolean keysOnly, boolean countOnly) {
-      this(id, to, prefix, from, limit, keysOnly, countOnly, false);
-    }
   }
 
   /**
@@ -248,11 +242,6 @@ public sealed interface RecordMessage extends ClientMessage {
     public ReadAllReply {
       found = List.copyOf(found);
       locked = Ranges.atMost("positions", Records.MAX_BATCH, locked);
-    }
-
-    /** Creates a reply without locked keys. */
-    public ReadAllReply(List<At> found, boolean full) {
-      this(found, full, List.of());
     }
 
     /** The record of the key at a position of the request, counted from 0. */

@@ -183,7 +183,7 @@ public final class Cluster {
         @Override
         public void unreachable(Peer other, String reason) {
           routing.unreachable(other);
-          replication.unreachable(other, reason);
+          replication.unreachable(other);
           check();
         }
 

@@ -106,7 +106,7 @@ final class FullStackTest {
         public void unreachable(Peer other, String reason) {
           ring.unreachable(other, reason);
           router.unreachable(other, reason);
-          replication.unreachable(other, reason);
+          replication.unreachable(other);
         }
 
         @Override

@@ -58,7 +58,8 @@ final class RecordPermissionsTest {
   }
 
   private static Message scan(String prefix, boolean keysOnly, boolean countOnly) {
-    return new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, prefix, "", 1, keysOnly, countOnly);
+    return new RecordMessage.ScanRequest(
+        Id.ZERO, Id.ZERO, prefix, "", 1, keysOnly, countOnly, false);
   }
 
   private static List<Message> reads(String key) {

@@ -6,7 +6,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Peer;
 import io.kringle.storage.memory.SimulatedDisk;
 import java.util.List;
-import java.util.Optional;
 
 /** Looks inside the nodes of a simulated ring, for Kringle's own checks. */
 public final class RingInspector {
@@ -26,16 +25,6 @@ public final class RingInspector {
   /** Returns the number of a node's open connections with members. */
   public static int connections(SimulatedRing<?> ring, int node) {
     return ring.up(node).instance().node().openConnections();
-  }
-
-  /** Returns the number of connections that a node has dialled since its start. */
-  public static long handshakes(SimulatedRing<?> ring, int node) {
-    return ring.up(node).instance().node().handshakes();
-  }
-
-  /** Returns the id of the ring that a node is in, if any. */
-  public static Optional<String> ringId(SimulatedRing<?> ring, int node) {
-    return stack(ring, node).ringId().map(Object::toString);
   }
 
   /** Returns the arcs that a node stores. */

@@ -12,6 +12,7 @@ import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,12 +148,12 @@ final class BlobBenchmark {
     try (InputStream in = Files.newInputStream(file)) {
       while (hashes.hasRemaining()) {
         piece = in.readNBytes(Manifest.pieceSizeFor(length));
-        hashes.put(Manifest.newDigest().digest(piece));
+        hashes.put(Sha256.newDigest().digest(piece));
       }
     }
     while (!Manifest.of(length, hashes.array()).id().hex().regionMatches(0, node.id(), 0, 2)) {
       random.nextBytes(piece);
-      hashes.put(hashes.limit() - Manifest.HASH_BYTES, Manifest.newDigest().digest(piece));
+      hashes.put(hashes.limit() - Manifest.HASH_BYTES, Sha256.newDigest().digest(piece));
     }
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.seek(length - piece.length);

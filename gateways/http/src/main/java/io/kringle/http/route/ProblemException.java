@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +46,13 @@ public final class ProblemException extends RuntimeException {
 
   public static ProblemException badRequest(String detail) {
     return new ProblemException(400, detail);
+  }
+
+  /** Rejects a request with 403 if there is a reason to deny it. */
+  public static void forbidIf(Optional<String> denial) {
+    if (denial.isPresent()) {
+      throw new ProblemException(403, denial.get());
+    }
   }
 
   public static ProblemException of(Throwable thrown) {

@@ -6,6 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.common.HeapShares;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
 import io.kringle.spi.GatewaySettings;
@@ -75,6 +76,19 @@ public record Request(
               .formatted(context.maxTimeout().toMillis()));
     }
     return timeout.orElse(settings().timeout());
+  }
+
+  /**
+   * Returns the parameter {@code prefix} of a listing, whose names the caller must be permitted to
+   * monitor.
+   */
+  public String listedPrefix() {
+    String prefix = query.text("prefix").orElse("");
+    ProblemException.forbidIf(
+        caller
+            .nameDenial(Role.MONITOR, prefix)
+            .map(denial -> denial + "; list a permitted prefix"));
+    return prefix;
   }
 
   /** Reads a body that is at most as large as a value of the store. */

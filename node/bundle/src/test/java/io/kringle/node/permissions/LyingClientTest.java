@@ -120,7 +120,9 @@ class LyingClientTest {
     for (String from : List.of("", "a", "secret")) {
       RecordMessage.KeyPage page =
           value(
-              liar.ask(new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, OWN, from, 1, false, false)),
+              liar.ask(
+                  new RecordMessage.ScanRequest(
+                      Id.ZERO, Id.ZERO, OWN, from, 1, false, false, false)),
               RecordMessage.KeyPage.class);
       assertThat(page.records()).allMatch(record -> record.key().startsWith(OWN));
       assertThat(page.next()).isEmpty();
@@ -205,7 +207,8 @@ class LyingClientTest {
     assertDenied(liar.ask(watch(Id.ZERO, Id.ZERO, Names.INTERNAL, false)));
     assertDenied(
         liar.ask(
-            new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO, Names.INTERNAL, "", 1, true, false)));
+            new RecordMessage.ScanRequest(
+                Id.ZERO, Id.ZERO, Names.INTERNAL, "", 1, true, false, false)));
   }
 
   @Test

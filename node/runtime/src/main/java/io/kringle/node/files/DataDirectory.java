@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kringle.KringleException;
 import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
+import io.kringle.common.io.FileTrees;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
@@ -351,7 +352,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static void delete(Path tree) {
     try {
-      RecordBackups.delete(tree);
+      FileTrees.delete(tree);
     } catch (IOException | UncheckedIOException failed) {
       throw NodeFiles.failure("cannot empty " + tree, failed);
     }
@@ -395,7 +396,7 @@ public final class DataDirectory implements AutoCloseable {
   @Override
   public void close() {
     try {
-      RecordBackups.delete(path.resolve(SCRATCH));
+      FileTrees.delete(path.resolve(SCRATCH));
     } catch (IOException | UncheckedIOException failed) {
       LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), FileFailures.explain(failed));
     }

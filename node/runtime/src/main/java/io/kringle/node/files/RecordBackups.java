@@ -1,9 +1,9 @@
 package io.kringle.node.files;
 
+import io.kringle.common.io.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -54,7 +54,7 @@ final class RecordBackups {
   private void deleteOldest() throws IOException {
     List<Integer> there = numbers();
     for (int number : there.subList(0, Math.max(0, there.size() - KEPT))) {
-      delete(place(number));
+      FileTrees.delete(place(number));
     }
   }
 
@@ -67,15 +67,6 @@ final class RecordBackups {
           .map(name -> Integer.parseInt(name.substring(PREFIX.length())))
           .sorted()
           .toList();
-    }
-  }
-
-  /** Deletes a directory with its content, if it exists. */
-  static void delete(Path tree) throws IOException {
-    try (Stream<Path> left = Files.exists(tree) ? Files.walk(tree) : Stream.empty()) {
-      for (Path file : left.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.Logs;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Optional;
@@ -43,16 +44,7 @@ final class HandlerThreads {
         IDLE_SECONDS,
         TimeUnit.SECONDS,
         new SynchronousQueue<>(),
-        daemons("kringle-handler"));
-  }
-
-  /** Returns a factory of platform threads that do not keep the JVM alive. */
-  static ThreadFactory daemons(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+        DaemonThreads.named("kringle-handler"));
   }
 
   private static Optional<ThreadFactory> virtual() {

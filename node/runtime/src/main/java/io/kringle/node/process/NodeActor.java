@@ -64,52 +64,26 @@ record NodeActor(
     }
   }
 
-  /** Selects the handler. Akka's builders would allocate for each case that they try. */
+  /** Runs a command. Akka's builders would allocate for each case that they try. */
   private Behavior<ActorCommand> dispatch(ActorCommand command) {
     if (command instanceof ActorCommand.Inbound inbound) {
-      return onInbound(inbound);
+      inbound.events().get().forEach(this::run);
     } else if (command instanceof ActorCommand.Timeout timeout) {
-      return onTimeout(timeout);
+      timeout.fire();
     } else if (command instanceof ActorCommand.ApiCalls call) {
-      return onApiCalls(call);
+      run(call.step());
     } else if (command instanceof ActorCommand.Task task) {
-      return onTask(task);
-    } else if (command == ActorCommand.Stop.INSTANCE) {
-      return onStop();
+      task.action().run();
     }
-    throw new IllegalStateException("the node's actor has no handler for " + command);
-  }
-
-  private Behavior<ActorCommand> onInbound(ActorCommand.Inbound inbound) {
-    for (Step event : inbound.events().get()) {
-      watch.at(event);
-      event.run(stack);
+    if (command == ActorCommand.Stop.INSTANCE || over.getAsBoolean()) {
+      world.close();
+      return Behaviors.stopped();
     }
-    return next();
+    return Behaviors.same();
   }
 
-  private Behavior<ActorCommand> onTimeout(ActorCommand.Timeout timeout) {
-    timeout.fire();
-    return next();
-  }
-
-  private Behavior<ActorCommand> onApiCalls(ActorCommand.ApiCalls call) {
-    watch.at(call.step());
-    call.step().run(stack);
-    return next();
-  }
-
-  private Behavior<ActorCommand> onTask(ActorCommand.Task task) {
-    task.action().run();
-    return next();
-  }
-
-  private Behavior<ActorCommand> onStop() {
-    world.close();
-    return Behaviors.stopped();
-  }
-
-  private Behavior<ActorCommand> next() {
-    return over.getAsBoolean() ? onStop() : Behaviors.same();
+  private void run(Step step) {
+    watch.at(step);
+    step.run(stack);
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
 import io.kringle.codec.KryoCodec;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
@@ -375,13 +374,11 @@ final class ProcessNode implements NodeInstance {
    */
   private void entered(CompletableFuture<Id> answer, Result<Id> result) {
     savePeers();
-    if (result instanceof Result.Ok<Id> ok) {
-      answer.complete(ok.value());
-    } else if (result instanceof Result.Failed<Id> failed) {
-      Failure failure = failed.failure();
-      answer.completeExceptionally(
-          ApiFailures.cannotStart(failure.message(), ApiFailures.of(failure)));
-    }
+    result.ifOkOrElse(
+        answer::complete,
+        failure ->
+            answer.completeExceptionally(
+                ApiFailures.cannotStart(failure.message(), ApiFailures.of(failure))));
   }
 
   @Override

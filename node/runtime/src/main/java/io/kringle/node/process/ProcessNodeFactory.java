@@ -3,6 +3,7 @@ package io.kringle.node.process;
 import io.kringle.Finding;
 import io.kringle.KringleException;
 import io.kringle.codec.KryoCodec;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.entry.RingMemory;
@@ -46,7 +47,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private volatile @Nullable NodeSecurity security;
 
   private final ExecutorService disk =
-      Executors.newSingleThreadExecutor(HandlerThreads.daemons("kringle-disk"));
+      Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-disk"));
 
   private Endpoint listen;
   private boolean hadRecords;

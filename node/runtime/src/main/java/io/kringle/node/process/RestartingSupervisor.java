@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.OnStop;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.Logs;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
@@ -53,7 +54,7 @@ final class RestartingSupervisor implements Supervisor {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> startCancelled = new CompletableFuture<>();
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(HandlerThreads.daemons("kringle-supervisor"));
+      Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-supervisor"));
 
   private volatile @Nullable NodeInstance current;
   private boolean stopping;

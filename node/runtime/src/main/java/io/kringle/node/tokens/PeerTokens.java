@@ -4,7 +4,6 @@ import io.kringle.auth.Authenticator;
 import io.kringle.auth.Claim;
 import io.kringle.auth.ClientAuthenticator;
 import io.kringle.auth.InitialTokens;
-import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
@@ -60,13 +59,10 @@ public final class PeerTokens implements AccessTokens {
                 stack,
                 claim,
                 initial,
-                result -> {
-                  if (result instanceof Result.Ok<Optional<byte[]>> ok) {
-                    found.complete(ok.value());
-                  } else if (result instanceof Result.Failed<Optional<byte[]>> failed) {
-                    found.completeExceptionally(ApiFailures.of(failed.failure()));
-                  }
-                }));
+                result ->
+                    result.ifOkOrElse(
+                        found::complete,
+                        failure -> found.completeExceptionally(ApiFailures.of(failure)))));
     return found;
   }
 

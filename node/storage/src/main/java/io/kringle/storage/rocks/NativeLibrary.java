@@ -1,11 +1,9 @@
 package io.kringle.storage.rocks;
 
+import io.kringle.common.io.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 
 /**
@@ -27,17 +25,7 @@ final class NativeLibrary {
       NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
       loaded = true;
     } finally {
-      deleteTree(unpacked);
-    }
-  }
-
-  private static void deleteTree(Path top) throws IOException {
-    List<Path> deepestFirst;
-    try (Stream<Path> paths = Files.walk(top)) {
-      deepestFirst = paths.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : deepestFirst) {
-      Files.deleteIfExists(path);
+      FileTrees.delete(unpacked);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.storage.rocks;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.replication.Reads;
 import io.kringle.storage.ReadMetrics;
 import io.kringle.storage.table.CacheMiss;
@@ -53,7 +54,7 @@ final class RocksReads implements ReadMetrics, AutoCloseable {
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
-          RocksReads::newThread);
+          DaemonThreads.named("kringle-read"));
 
   /** Each load holds a permit, because closing the database beneath one would crash the process. */
   private final Semaphore inUse = new Semaphore(THREADS);
@@ -72,12 +73,6 @@ final class RocksReads implements ReadMetrics, AutoCloseable {
     this.step = step;
     this.unreadable = unreadable;
     pool.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "kringle-read");
-    thread.setDaemon(true);
-    return thread;
   }
 
   void written(List<Change> changes) {

@@ -1,5 +1,6 @@
 package io.kringle.storage.rocks;
 
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.Logs;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Table;
@@ -35,13 +36,7 @@ final class RocksReclaimer implements AutoCloseable {
 
   /** One thread compacts, the other cancels it. Both are started on first use. */
   private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(
-          2,
-          task -> {
-            Thread thread = new Thread(task, "kringle-reclaim");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newScheduledThreadPool(2, DaemonThreads.named("kringle-reclaim"));
 
   private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 

@@ -4,6 +4,7 @@ import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
@@ -162,13 +163,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   }
 
   private static ExecutorService newSyncThread() {
-    return Executors.newSingleThreadExecutor(task -> daemon(task, "kringle-sync"));
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
+    return Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-sync"));
   }
 
   @Override
@@ -301,7 +296,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
           boolean result = DiskProbe.isWritable(directory, reserveBytes);
           step.execute(() -> isWritable.accept(result));
         };
-    daemon(probe, "kringle-disk-probe").start();
+    DaemonThreads.named("kringle-disk-probe").newThread(probe).start();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.kringle.transport.dns;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.io.ConnectionFailures;
+import io.kringle.common.io.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -51,11 +52,7 @@ public final class NameLookups {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_QUEUED),
-            task -> {
-              Thread thread = new Thread(task, "kringle-resolver");
-              thread.setDaemon(true);
-              return thread;
-            });
+            DaemonThreads.named("kringle-resolver"));
     threads.allowCoreThreadTimeOut(true);
   }
 

@@ -2,13 +2,13 @@ package io.kringle.transport.identity;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.Sha256;
 import io.kringle.common.io.Der;
 import io.kringle.common.io.Pem;
 import io.kringle.ring.Id;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -107,7 +107,7 @@ final class Certificates {
 
   /** Returns the id of a client. It differs from the id that a member derives from the same key. */
   static Id clientId(PublicKey key) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update((CLIENT + "\0").getBytes(US_ASCII));
     return Id.fromBytes(digest.digest(key.getEncoded()), 0);
   }
@@ -203,15 +203,7 @@ final class Certificates {
   }
 
   private static Id idOf(byte[] bytes) {
-    return Id.fromBytes(sha256().digest(bytes), 0);
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("SHA-256 is not available", impossible);
-    }
+    return Id.fromBytes(Sha256.newDigest().digest(bytes), 0);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.kringle.transport.identity;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.Sha256;
 import io.kringle.ring.Endpoint;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -39,7 +40,7 @@ public record Invitation(Endpoint at, String ring, String secret) {
 
   private static String hash(Certificate certificate) {
     try {
-      return text(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+      return text(Sha256.newDigest().digest(certificate.getEncoded()));
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("cannot encode a certificate", impossible);
     }

@@ -1,5 +1,6 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.Sha256;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
@@ -88,7 +89,7 @@ public record ProofOfWork(int bits) {
   private static final class Hashes {
     private static final int HASH_BYTES = 32;
 
-    private final MessageDigest sha256 = Certificates.sha256();
+    private final MessageDigest sha256 = Sha256.newDigest();
     private final ByteBuffer input = ByteBuffer.allocate(SigningKey.PUBLIC_BYTES + Long.BYTES);
     private final byte[] hash = new byte[HASH_BYTES];
     private final ByteBuffer hashOfHash = ByteBuffer.allocate(HASH_BYTES);

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.PeerAuthenticator;
@@ -49,11 +50,7 @@ final class Encryption {
             IDLE.toNanos(),
             TimeUnit.NANOSECONDS,
             new ArrayBlockingQueue<>(limits.maxHandshakes() + limits.maxConnections()),
-            task -> {
-              Thread thread = new Thread(task, "kringle-tls");
-              thread.setDaemon(true);
-              return thread;
-            });
+            DaemonThreads.named("kringle-tls"));
     signatures.allowCoreThreadTimeOut(true);
   }
 

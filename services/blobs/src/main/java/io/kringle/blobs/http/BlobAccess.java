@@ -19,11 +19,13 @@ import java.util.concurrent.CompletionStage;
 record BlobAccess(Request request, Role role) {
   /** Rejects the request with 403 unless the caller may use a name, or blobs without a name. */
   void require(Optional<String> name) {
-    Optional<String> denial = request.caller().keyDenial(role, name.orElse(""));
-    if (denial.isPresent()) {
-      throw new ProblemException(
-          403, denial.get() + "; it can use a blob only through a name with a permitted prefix");
-    }
+    ProblemException.forbidIf(
+        request
+            .caller()
+            .keyDenial(role, name.orElse(""))
+            .map(
+                denial ->
+                    denial + "; it can use a blob only through a name with a permitted prefix"));
   }
 
   /**

@@ -1,9 +1,8 @@
 package io.kringle.blobs.messages;
 
 import io.kringle.KringleBlobs;
+import io.kringle.common.Sha256;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +48,7 @@ public final class Manifest {
     this.encoded = encoded;
     this.length = length;
     this.pieceSize = pieceSizeFor(length);
-    this.id = BlobId.fromBytes(newDigest().digest(encoded));
+    this.id = BlobId.fromBytes(Sha256.newDigest().digest(encoded));
   }
 
   /**
@@ -92,7 +91,7 @@ public final class Manifest {
    */
   public Manifest withContent(byte[] content) {
     byte[] copy = content.clone();
-    if (!canBeInline() || copy.length != length || !matches(0, newDigest().digest(copy))) {
+    if (!canBeInline() || copy.length != length || !matches(0, Sha256.newDigest().digest(copy))) {
       throw new IllegalArgumentException("the content does not match the blob id " + id);
     }
     return new Manifest(encoded, length, copy);
@@ -126,15 +125,6 @@ public final class Manifest {
   public static int piecesFor(long length) {
     int size = pieceSizeFor(length);
     return (int) ((length + size - 1) / size);
-  }
-
-  /** Returns a new digest for hashing pieces. */
-  public static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every Java platform has SHA-256", impossible);
-    }
   }
 
   public BlobId id() {

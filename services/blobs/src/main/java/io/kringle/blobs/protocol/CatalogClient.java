@@ -71,7 +71,7 @@ public final class CatalogClient {
             .start(
                 result ->
                     done.accept(
-                        hasFailed(result, Failure.Kind.NOT_FOUND)
+                        result.hasFailed(Failure.Kind.NOT_FOUND)
                             ? Result.ok(Optional.empty())
                             : result.map(Optional::of)));
   }
@@ -203,7 +203,7 @@ public final class CatalogClient {
         request(id, new BlobMessage.Delete(id))
             .start(
                 result -> {
-                  if (hasFailed(result, Failure.Kind.REFUSED) && attempts > 1) {
+                  if (result.hasFailed(Failure.Kind.REFUSED) && attempts > 1) {
                     removeNames(id).then(removed -> delete(id, attempts - 1)).start(done);
                   } else {
                     done.accept(result.map(Outcome::isApplied));
@@ -222,7 +222,7 @@ public final class CatalogClient {
         .then(state -> refresh(id, name))
         .then(
             result ->
-                hasFailed(result, Failure.Kind.NOT_FOUND)
+                result.hasFailed(Failure.Kind.NOT_FOUND)
                     ? Async.of(new Outcome(false))
                     : done -> done.accept(result));
   }
@@ -263,9 +263,5 @@ public final class CatalogClient {
                     result instanceof Result.Failed<T> failed && failed.failure().kind() == kind
                         ? Result.failed(by, failed.failure().message())
                         : result));
-  }
-
-  static boolean hasFailed(Result<?> result, Failure.Kind kind) {
-    return result instanceof Result.Failed<?> failed && failed.failure().kind() == kind;
   }
 }

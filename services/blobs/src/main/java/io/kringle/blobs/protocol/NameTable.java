@@ -127,7 +127,7 @@ final class NameTable {
 
   private void onLookup(
       Lookup lookup, Name name, Result<Found> result, Consumer<Result<Found>> done) {
-    boolean isMissing = CatalogClient.hasFailed(result, Failure.Kind.NOT_FOUND);
+    boolean isMissing = result.hasFailed(Failure.Kind.NOT_FOUND);
     boolean isUnchanged = get(name.name()).equals(name);
     if (isMissing && !isUnchanged) {
       // The name may have moved on before its earlier blob was deleted.
@@ -199,7 +199,7 @@ final class NameTable {
     for (int index = 0; index < results.size(); index++) {
       BlobId id = name.staleEntries().get(index);
       Result<Outcome> result = results.get(index);
-      boolean isMissing = CatalogClient.hasFailed(result, Failure.Kind.NOT_FOUND);
+      boolean isMissing = result.hasFailed(Failure.Kind.NOT_FOUND);
       if (!result.isOk() && !isMissing) {
         stale.add(id);
       } else if (target.equals(Optional.of(id))) {

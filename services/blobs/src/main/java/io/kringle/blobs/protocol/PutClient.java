@@ -1,6 +1,5 @@
 package io.kringle.blobs.protocol;
 
-import static io.kringle.blobs.protocol.CatalogClient.hasFailed;
 import static io.kringle.blobs.protocol.CatalogClient.replacing;
 
 import io.kringle.BlobInfo;
@@ -57,7 +56,7 @@ public final class PutClient {
         .map(Found::toInfo)
         .start(
             result -> {
-              if (hasFailed(result, Failure.Kind.NOT_FOUND)) {
+              if (result.hasFailed(Failure.Kind.NOT_FOUND)) {
                 // The blob was deleted meanwhile, or a new leader needs to see the manifest.
                 store(begin, expected, done);
                 return;
@@ -115,7 +114,7 @@ public final class PutClient {
                 .then(latest -> establishOr(latest, PutClient::unknownOutcome))
                 .start(
                     result -> {
-                      if (result.isOk() || hasFailed(result, Failure.Kind.NOT_FOUND)) {
+                      if (result.isOk() || result.hasFailed(Failure.Kind.NOT_FOUND)) {
                         done.accept(result);
                       } else {
                         unknownOutcome(done);

@@ -11,6 +11,7 @@ import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
 import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.common.Bytes;
+import io.kringle.common.Sha256;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Peer;
 import java.io.InputStream;
@@ -134,7 +135,7 @@ public final class MemoryEngine implements BlobEngine {
   /** Returns the manifest of the blob whose content is the given short text. */
   public static Manifest manifest(String content) {
     byte[] bytes = Bytes.utf8(content).array();
-    return Manifest.of(bytes.length, Manifest.newDigest().digest(bytes));
+    return Manifest.of(bytes.length, Sha256.newDigest().digest(bytes));
   }
 
   /** The path is the content. */

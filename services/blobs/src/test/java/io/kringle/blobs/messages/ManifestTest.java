@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.kringle.KringleBlobs;
+import io.kringle.common.Sha256;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
@@ -17,7 +18,7 @@ class ManifestTest {
   @Test
   void aSmallBlobTravelsInItsManifestAndOtherBytesAreRejected() {
     byte[] content = {1, 2, 3};
-    Manifest bare = Manifest.of(content.length, Manifest.newDigest().digest(content));
+    Manifest bare = Manifest.of(content.length, Sha256.newDigest().digest(content));
     byte[] encoded = bare.withContent(content).encode();
 
     Manifest decoded = Manifest.decode(bare.id(), encoded);

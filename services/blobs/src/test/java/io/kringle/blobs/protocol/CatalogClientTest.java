@@ -9,6 +9,7 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Sha256;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LocalStorage;
 import io.kringle.replication.service.ReplicatedService;
@@ -30,8 +31,8 @@ class CatalogClientTest {
 
   @Test
   void aManifestThatDoesNotMatchTheIdIsRejected() {
-    Manifest genuine = Manifest.of(1, Manifest.newDigest().digest(new byte[] {1}));
-    Manifest forged = Manifest.of(1, Manifest.newDigest().digest(new byte[] {2}));
+    Manifest genuine = Manifest.of(1, Sha256.newDigest().digest(new byte[] {1}));
+    Manifest forged = Manifest.of(1, Sha256.newDigest().digest(new byte[] {2}));
     List<Result<Manifest>> results = new ArrayList<>();
 
     clientOfCatalogWith(genuine).manifest(genuine.id()).start(results::add);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
-  private static final Manifest MANIFEST = Manifest.of(1, Manifest.newDigest().digest());
+  private static final Manifest MANIFEST = Manifest.of(1, Sha256.newDigest().digest());
   private static final Optional<Notice.Kind> UNLISTED = Optional.of(Notice.Kind.UNLISTED);
 
   private Duration now = Duration.ZERO;

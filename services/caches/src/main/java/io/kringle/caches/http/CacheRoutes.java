@@ -22,7 +22,6 @@ import io.kringle.KringleCaches;
 import io.kringle.Names;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
@@ -31,7 +30,6 @@ import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The HTTP endpoints that read, write, list and clear caches. */
@@ -78,11 +76,7 @@ public final class CacheRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> list(Request request) {
-    String prefix = request.query().text("prefix").orElse("");
-    Optional<String> denial = request.caller().nameDenial(MONITOR, prefix);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get() + "; list a permitted prefix");
-    }
+    String prefix = request.listedPrefix();
     return ok(
         request.after(request.node().caches().list(prefix)).thenApply(CacheJson.Listing::new));
   }

@@ -245,9 +245,7 @@ final class ServiceCalls {
         redirect(other, left -> askOwner(Optional.of(other.reached()), left));
       } else if (reply(result) instanceof ServiceStopping stopping) {
         bypass(stopping);
-      } else if (request.isForMember()
-          && result instanceof Result.Failed<Message> failed
-          && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
+      } else if (request.isForMember() && result.hasFailed(Failure.Kind.NOT_FOUND)) {
         isPossiblyHandled |= !wasAbsent;
         endUnserved("member " + key + " is not running");
       } else {
@@ -292,8 +290,7 @@ final class ServiceCalls {
     private void nextOwnerAnswered(Peer node, Result<Message> result) {
       if (reply(result) instanceof Misdirected other) {
         redirect(other, left -> askNextOwner(node, left));
-      } else if (result instanceof Result.Failed<Message> failed
-          && failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
+      } else if (result.hasFailed(Failure.Kind.UNAVAILABLE)) {
         unavailable.add(node);
         isPossiblyHandled = true;
         markUnconfirmed();

@@ -326,11 +326,7 @@ final class DurableActivation extends Activation {
       if (phase == Phase.ENDED) {
         return;
       }
-      if (result instanceof Result.Ok<T> ok) {
-        next.accept(ok.value());
-      } else if (result instanceof Result.Failed<T> failed) {
-        failed(failed.failure());
-      }
+      result.ifOkOrElse(next, this::failed);
     };
   }
 

@@ -217,12 +217,6 @@ final class Maintenance {
 
   /** Returns a callback that continues after a success, and responds with a failure. */
   private static <T> Consumer<Result<T>> then(Consumer<Message> respond, Consumer<T> next) {
-    return result -> {
-      if (result instanceof Result.Ok<T> ok) {
-        next.accept(ok.value());
-      } else if (result instanceof Result.Failed<T> failed) {
-        respond.accept(Failed.of(failed.failure()));
-      }
-    };
+    return result -> result.ifOkOrElse(next, failure -> respond.accept(Failed.of(failure)));
   }
 }

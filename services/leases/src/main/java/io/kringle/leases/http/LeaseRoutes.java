@@ -85,8 +85,7 @@ public final class LeaseRoutes implements RouteProvider {
     PageQuery page = PageQuery.of(request);
     return ok(
         request
-            .after(
-                request.node().leases().list(PageQuery.prefix(request), page.after(), page.limit()))
+            .after(request.node().leases().list(request.listedPrefix(), page.after(), page.limit()))
             .thenApply(
                 leases -> new LeaseJson.LeasePage(leases, page.next(leases, LeaseStatus::name))));
   }

@@ -1,8 +1,6 @@
 package io.kringle.leases.http;
 
 import io.kringle.KringleLeases;
-import io.kringle.common.access.Role;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import java.util.List;
 import java.util.Optional;
@@ -18,16 +16,6 @@ record PageQuery(String after, int limit) {
   static PageQuery of(Request request, int max) {
     return new PageQuery(
         request.query().text("after").orElse(""), request.query().count("limit", max).orElse(max));
-  }
-
-  /** Returns the parameter {@code prefix}; rejects one that the caller's token does not cover. */
-  static String prefix(Request request) {
-    String prefix = request.query().text("prefix").orElse("");
-    Optional<String> denial = request.caller().nameDenial(Role.MONITOR, prefix);
-    if (denial.isPresent()) {
-      throw new ProblemException(403, denial.get() + "; list a permitted prefix");
-    }
-    return prefix;
   }
 
   /** Returns the {@code after} of the following page, or empty if these entries are the last. */

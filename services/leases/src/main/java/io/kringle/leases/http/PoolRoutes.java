@@ -78,7 +78,7 @@ public final class PoolRoutes implements RouteProvider {
 
   private static CompletionStage<Response> list(Request request) {
     PageQuery page = PageQuery.of(request);
-    String prefix = PageQuery.prefix(request);
+    String prefix = request.listedPrefix();
     return ok(
         request
             .after(request.node().leases().pools(prefix, page.after(), page.limit()))

@@ -42,7 +42,7 @@ public final class SingletonRoutes implements RouteProvider {
 
   private static CompletionStage<Response> list(Request request) {
     PageQuery page = PageQuery.of(request, KringleSingletons.MAX_PAGE);
-    String prefix = PageQuery.prefix(request);
+    String prefix = request.listedPrefix();
     return ok(
         request
             .after(request.node().singletons().list(prefix, page.after(), page.limit()))

@@ -65,6 +65,9 @@ public final class Tasks implements Layer {
   /** The kind under which a node lists the queues that have a suspended partition there. */
   public static final String SUSPENDED_QUEUES = "suspended-queues";
 
+  /** The kind of the collections that hold the queues of applications. */
+  public static final CollectionKind KIND = Partitions.KIND;
+
   private static final int MAX_LISTED_QUEUES = 200;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

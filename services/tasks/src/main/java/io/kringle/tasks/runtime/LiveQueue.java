@@ -16,6 +16,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -58,10 +59,7 @@ record LiveQueue<T>(
   public KringleFuture<Void> create(int partitions) {
     return calls.validating(
         () -> {
-          if (partitions < 1 || partitions > MAX_PARTITIONS) {
-            throw new IllegalArgumentException(
-                "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
-          }
+          Ranges.within("partitions", partitions, 1, MAX_PARTITIONS);
           return change((tasks, done) -> tasks.create(name, partitions, done));
         });
   }
@@ -127,9 +125,7 @@ record LiveQueue<T>(
   public Registration workAsync(
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
-    if (concurrency < 1) {
-      throw new IllegalArgumentException("concurrency must be at least 1, was " + concurrency);
-    }
+    Ranges.atLeast("concurrency", 1, concurrency);
     return workers.start(
         name,
         concurrency,
@@ -150,10 +146,7 @@ record LiveQueue<T>(
         () -> {
           Objects.requireNonNull(kind, "the filter is null");
           Objects.requireNonNull(after, "the id is null");
-          if (max < 1 || max > MAX_PAGE_SIZE) {
-            throw new IllegalArgumentException(
-                "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
-          }
+          Ranges.within("the page size", max, 1, MAX_PAGE_SIZE);
           return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
         });
   }

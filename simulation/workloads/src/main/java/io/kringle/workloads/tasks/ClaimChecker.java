@@ -12,7 +12,7 @@ import io.kringle.sim.ForwardingCollections;
 import io.kringle.storage.table.Change;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
-import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -61,7 +61,7 @@ final class ClaimChecker extends ForwardingCollections {
 
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
-    if (!isFinishing && CollectionKind.of(collection).equals(Partitions.KIND)) {
+    if (!isFinishing && CollectionKind.of(collection).equals(Tasks.KIND)) {
       change
           .removed()
           .forEach(key -> item(collection, key).ifPresent(item -> removed(collection, item)));

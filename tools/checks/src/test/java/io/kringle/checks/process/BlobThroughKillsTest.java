@@ -3,6 +3,7 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -84,7 +85,7 @@ class BlobThroughKillsTest {
     ByteBuffer hashes =
         ByteBuffer.allocate(Manifest.piecesFor(content.length) * Manifest.HASH_BYTES);
     for (int at = 0; at < content.length; at += size) {
-      hashes.put(Manifest.newDigest().digest(Arrays.copyOfRange(content, at, at + size)));
+      hashes.put(Sha256.newDigest().digest(Arrays.copyOfRange(content, at, at + size)));
     }
     return Manifest.of(content.length, hashes.array()).id().hex();
   }

@@ -6,6 +6,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.Logs;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ public final class BlobStore implements AutoCloseable {
   private final AtomicBoolean trimQueued = new AtomicBoolean();
   private final ScheduledThreadPoolExecutor background =
       new ScheduledThreadPoolExecutor(
-          1, BlobStore::newThread, new ThreadPoolExecutor.DiscardPolicy());
+          1, DaemonThreads.named("kringle-blob-scrubber"), new ThreadPoolExecutor.DiscardPolicy());
   private final WriteProbe probe;
   private final Set<Path> strays = ConcurrentHashMap.newKeySet();
 
@@ -134,12 +135,6 @@ public final class BlobStore implements AutoCloseable {
     file.load();
     add(file);
     return file;
-  }
-
-  private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "kringle-blob-scrubber");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void add(BlobFile file) {

@@ -4,6 +4,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
@@ -46,7 +47,7 @@ final class FileIo {
 
   /** Reads a range of a file in chunks, and returns its SHA-256. */
   static byte[] hash(FileChannel file, long offset, int length, ChunkSink sink) throws IOException {
-    MessageDigest digest = Manifest.newDigest();
+    MessageDigest digest = Sha256.newDigest();
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
     for (int done = 0; done < length; done += CHUNK_BYTES) {
       read(file, offset + done, chunk.clear().limit(Math.min(CHUNK_BYTES, length - done)));

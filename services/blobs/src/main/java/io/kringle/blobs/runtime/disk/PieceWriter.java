@@ -1,7 +1,7 @@
 package io.kringle.blobs.runtime.disk;
 
 import io.kringle.KringleException;
-import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -19,7 +19,7 @@ public final class PieceWriter implements AutoCloseable {
   private final BlobFile file;
   private final BlobFile.Context context;
   private final int piece;
-  private final MessageDigest digest = Manifest.newDigest();
+  private final MessageDigest digest = Sha256.newDigest();
   private long received;
   private boolean closed;
   private @Nullable Path spill;

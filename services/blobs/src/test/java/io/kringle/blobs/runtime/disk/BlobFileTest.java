@@ -7,6 +7,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.runtime.disk.PieceWriter.Outcome;
+import io.kringle.common.Sha256;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,7 +102,7 @@ class BlobFileTest extends DiskFixture {
   void damageInTheMiddleOfAReadIsNotHandedOut() throws IOException {
     // The smallest blob whose pieces have two chunks. It is sparse: only its first piece exists.
     byte[] piece = content(1, 2 * FileIo.CHUNK_BYTES);
-    byte[] hashes = Arrays.copyOf(Manifest.newDigest().digest(piece), 1024 * Manifest.HASH_BYTES);
+    byte[] hashes = Arrays.copyOf(Sha256.newDigest().digest(piece), 1024 * Manifest.HASH_BYTES);
     BlobFile file = store.create(Manifest.of(1024L * piece.length, hashes)).file();
 
     try (InputStream in =

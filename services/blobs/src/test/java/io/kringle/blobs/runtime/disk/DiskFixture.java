@@ -7,6 +7,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -103,7 +104,7 @@ abstract class DiskFixture implements BlobStore.Listener {
         ByteBuffer.allocate(Manifest.piecesFor(content.length) * Manifest.HASH_BYTES);
     for (int at = 0; at < content.length; at += size) {
       hashes.put(
-          Manifest.newDigest()
+          Sha256.newDigest()
               .digest(Arrays.copyOfRange(content, at, Math.min(content.length, at + size))));
     }
     return Manifest.of(content.length, hashes.array());

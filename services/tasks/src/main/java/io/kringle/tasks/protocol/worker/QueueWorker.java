@@ -149,10 +149,6 @@ public final class QueueWorker {
     poll();
   }
 
-  public int running() {
-    return running;
-  }
-
   void denied(Failure denial) {
     if (!isStopped) {
       stop();

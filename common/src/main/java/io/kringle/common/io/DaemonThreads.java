@@ -1,0 +1,17 @@
+package io.kringle.common.io;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Creates threads that do not keep the JVM alive. */
+public final class DaemonThreads {
+  private DaemonThreads() {}
+
+  /** Returns a factory whose threads all have this name. */
+  public static ThreadFactory named(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+}
