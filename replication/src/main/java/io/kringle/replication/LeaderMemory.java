@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap that one node uses for the state of everything that it leads. Sizes are
- * estimates. Call it within steps of the node.
+ * Bounds the heap that a node uses for in-memory state as the leader of queues, topics and so on.
+ * Sizes are estimates. Call it within steps of the node.
  *
  * <ul>
  *   <li><em>Required</em> bytes serve work in progress. At the {@link #limitBytes limit}, new data

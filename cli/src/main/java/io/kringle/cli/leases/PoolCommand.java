@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Adds, removes and lists the resources of pools. */
+/** Adds, removes and lists the leasable resources of a pool, such as IP addresses. */
 @Command(
     name = "pool",
     description = {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lists the arcs of the ring, and groups the commands for one arc. */
+/** Lists the ring's key ranges (arcs) with their replicas, and groups the commands for one. */
 @Command(
     name = "arc",
     description = "List the arcs of the ring, or recover an arc.",

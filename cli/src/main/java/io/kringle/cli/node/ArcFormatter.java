@@ -6,7 +6,7 @@ import io.kringle.cli.support.LineWrapper;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats an arc's status for a terminal: range, term, leader, replica lag and health. */
+/** Formats the status of a key range for a terminal: term, leader, replica lag and health. */
 final class ArcFormatter {
   private static final int SHORT_ID_LENGTH = 8;
   private static final int INDENT = 6;

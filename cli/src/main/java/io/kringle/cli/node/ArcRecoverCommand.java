@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Recovers an arc from one replica after a majority of its replicas is permanently lost. */
+/** Recovers a key range from one replica after a majority of its replicas is lost for good. */
 @Command(
     name = "recover",
     description = {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows the ring and the location of a key, and decommissions a node. */
+/** Implements the commands that show the ring, locate a key and decommission a node. */
 public final class NodeCommands {
   private static final String INDENT = " ".repeat(9);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws the ring as text: a circle, then the nodes, then the arcs. The circle runs clockwise from
- * id 0 at the top, and each point shows the letter of the node that owns it. A ring of more than
- * {@link #MAX_DRAWN_NODES} nodes gets no circle.
+ * Draws the ring as text: a circle, then the nodes, then the key ranges. The circle runs clockwise
+ * from id 0 at the top, and each point shows the letter of the node that owns it. A ring of more
+ * than {@link #MAX_DRAWN_NODES} nodes gets no circle.
  */
 public final class RingDiagram {
   /** One for each letter. */

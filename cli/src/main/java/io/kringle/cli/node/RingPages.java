@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads all pages of a ring's nodes and arcs, and joins them into one. */
+/** Fetches all pages of the list of a ring's nodes and key ranges, and joins them into one. */
 final class RingPages {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(3);
 

@@ -31,8 +31,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Brings new certificates to all nodes of a ring from {@code init}, and waits until they use them.
- * The files travel outside the ring, so this also works after the certificates have expired.
+ * Distributes new certificates to the nodes of a ring that {@code init} has set up, and waits until
+ * they use them. The files travel outside the ring, so this also works after the certificates have
+ * expired.
  */
 final class Rollout {
   /** A whole second, so that the certificates of two rounds differ in their expiry. */

@@ -4,7 +4,7 @@ import io.kringle.IdRange;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** The messages of the commands that can skip unavailable key ranges. */
+/** Words the warnings and errors of the commands that can skip unavailable key ranges. */
 public final class PartialReads {
   private PartialReads() {}
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Bounds the memory of a node's batches and transactions that read values. They share a window,
+ * Bounds the memory of the HTTP batches and transactions that read values. They share a window,
  * each weighted by the most that it may read.
  */
 final class BulkReads {

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A request to an arc's leader during a backup or restore, or its reply. All are idempotent. */
+/** A request to a Raft leader during a backup or restore, or its reply. All are idempotent. */
 public sealed interface BackupMessage extends ClientMessage {
 
   /** A stored value under its storage key. */

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request for a <em>consistent cut</em>, or its reply: snapshots of all arcs that agree on which
- * transactions are committed. See docs/internals/backup.md#transactions.
+ * A request or reply by which a backup takes snapshots of all key ranges that agree on which
+ * transactions are committed (a <em>consistent cut</em>). See
+ * docs/internals/backup.md#transactions.
  */
 public sealed interface CutMessage extends ClientMessage {
 

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes the items that a ring can do without from an arc that is being restored, one page at a
- * time. Their values were computed from other data than the ring will have.
+ * Removes the items that a ring can do without from a key range that is being restored, one page at
+ * a time. Their values were computed from other data than the ring will have.
  */
 final class DisposablePurge {
   private static final int PAGE_BYTES = 256 * 1024;

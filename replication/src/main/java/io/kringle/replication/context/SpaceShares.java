@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Divides the last part of a node's space among tokens, so that the token that fills it is rejected
- * before the others are.
+ * Divides the last part of a node's disk among access tokens, so that the token that fills it is
+ * rejected before the others are.
  *
  * <p>Stored data has no owner, and the bytes of a write say little about the space that it takes:
  * it may replace a value, and a leader sees only the writes to its own arcs. So the measured space

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Holds the requests for keys that an intent or a turn blocks, until the key is released. A request
- * that is still held at its deadline is answered with {@link ClientMessage.Locked}, and its sender
- * retries.
+ * Holds the requests for keys that a transaction or an update has reserved, until the key is
+ * released. A request that is still held at its deadline is answered with {@link
+ * ClientMessage.Locked}, and its sender retries.
  *
  * <p>Invariants: no queue is empty; the requests count for at most {@value #MAX_BYTES} bytes, and
  * further ones are answered at once.

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Serves reads and writes of records at the leader of an arc, and expires them. */
+/** Serves reads and writes of key-value records at the Raft leader, and expires them. */
 public final class RecordLeader implements LeaderDuty {
   public final RecordReader reader;
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Adds records to a node's replicas and leaders, and receives the requests for them. */
+/** Registers key-value records with this node's Raft groups, and receives requests for them. */
 public final class RecordServer {
   private final ReplicationContext node;
   private final OperationServer server;

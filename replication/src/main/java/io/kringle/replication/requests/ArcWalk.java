@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Visits the leader of each arc in some ranges of ids. A reply tells where the next arc begins, so
- * splits and merges lose nothing. Up to {@value #MAX_CONCURRENCY} ranges are walked at a time.
+ * Sends a request to the leader of each Raft group (arc) within some ranges of ids. A reply tells
+ * where the next arc begins, so splits and merges lose nothing. Up to {@value #MAX_CONCURRENCY}
+ * ranges are walked at a time.
  *
  * <p>A failure ends the walk of its range only, and is reported once all other visits have ended.
  * So nothing that the caller does next can overtake a visit.

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Remembers the last known leaders of the {@value #CAPACITY} most recently used arcs. An entry may
- * be stale.
+ * Remembers the last known leaders of the {@value #CAPACITY} most recently used key ranges. An
+ * entry may be stale.
  *
  * <p>Invariant: {@code byStart} and {@code byUse} have the same keys.
  */

@@ -16,9 +16,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Repeats requests to the leaders of collections until they are confirmed, however long an outage
- * lasts. It serves cleanup, which others wait for although its caller has left. Requests must be
- * small and idempotent, and may overtake each other. Call it within a step of the node.
+ * Repeats requests to replicated services until they are confirmed, however long an outage lasts.
+ * It serves cleanup, which others wait for although its caller has left. Requests must be small and
+ * idempotent, and may overtake each other. Call it within a step of the node.
  */
 final class Deliveries {
 

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Passes the requests and events of a service's collections to their states and its hooks. */
+/** Passes the requests and events of a replicated service to the handlers that it has defined. */
 final class RequestDispatcher<S extends ServiceState>
     implements ItemCollections.RequestHandler, ItemCollections.Handler {
   private static final Message NOT_LEADER =

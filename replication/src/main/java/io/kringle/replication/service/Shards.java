@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Spreads the names of a service over a fixed number of collections, its shards. Each shard covers
- * an equal part of the ring and lies in its middle. So the shards of an arc are consecutive, and
- * their number follows its length. Immutable.
+ * Spreads the names that a replicated service manages, such as those of its locks, over a fixed
+ * number of shards. Each shard covers an equal part of the ring and lies in its middle. So the
+ * shards of an arc are consecutive, and their number follows its length. Immutable.
  */
 public final class Shards {
   private static final int MAX_COUNT = 1 << 16;

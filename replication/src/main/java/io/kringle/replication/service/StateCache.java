@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds the states of a service's collections that this node leads, one per collection and term,
+ * Holds the in-memory states of a replicated service at their leader, one per collection and term,
  * within the node's {@link LeaderMemory}. Every use of a state is {@linkplain ItemCollections#guard
  * guarded}: an exception suspends its collection, and drops the state.
  */

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves the reads of transactions at the leader of an arc, and gives transactions and updates
- * their turns at its keys.
+ * Serves the reads of transactions at a Raft leader, and reserves keys for the retries of
+ * transactions and updates.
  */
 final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   /** The time that an update gets for its function. Each further attempt gets more. */

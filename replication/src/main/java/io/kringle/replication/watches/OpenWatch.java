@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Watches a key or prefix for a local caller: polls the leaders of its arcs, and delivers the
- * changes. The log indexes are kept here, so any leader can answer the next poll.
+ * Watches a key or prefix for a local caller: polls the leaders of the key ranges (arcs), and
+ * delivers the changes. The log indexes are kept here, so any leader can answer the next poll.
  *
  * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
  * long as the {@link HintTree} reports on it, and is otherwise polled all the time; in a large

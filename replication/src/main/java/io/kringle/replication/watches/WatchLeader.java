@@ -12,7 +12,7 @@ import io.kringle.ring.Id;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tells watchers about the changed records of an arc that this node leads. */
+/** Tells watchers about the changed records of a key range that this node leads. */
 final class WatchLeader implements LeaderDuty {
   private final ArcLeader leader;
   private final Replica replica;

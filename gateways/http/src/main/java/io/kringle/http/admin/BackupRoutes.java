@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The routes for backup and restore. Even reading is a POST, so that the audit log records it. */
+/** The HTTP endpoints of backups. Even reading is a POST, so that the audit log records it. */
 public final class BackupRoutes implements RouteProvider {
   /** The cursor of a cut has about 70 bytes for each arc. */
   private static final int MAX_CURSOR_BYTES = 1_000 * 1024;

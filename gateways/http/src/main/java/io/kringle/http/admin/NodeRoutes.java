@@ -45,7 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The routes for ring status, decommissioning, arc recovery, health and metrics. */
+/** The HTTP endpoints for ring status, decommissioning, forced recovery, health and metrics. */
 public final class NodeRoutes implements RouteProvider {
   private static final String OK = "ok";
   private static final String UNAVAILABLE = "unavailable";

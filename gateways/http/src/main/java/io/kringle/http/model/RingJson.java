@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The JSON documents that describe nodes, arcs and health. */
+/** The JSON documents that describe nodes, key ranges and health. */
 public final class RingJson {
   private RingJson() {}
 

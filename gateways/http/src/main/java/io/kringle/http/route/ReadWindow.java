@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Limits how many requests that may read much data run at a time, so that only a few of their
+ * Limits how many HTTP requests that may read much data run at a time, so that only a few of their
  * results are in memory. The others wait in the order of their arrival. Thread-safe.
  */
 public final class ReadWindow {

@@ -5,8 +5,8 @@ import io.kringle.common.access.Grant;
 import java.util.Optional;
 
 /**
- * Applies a {@link FairShare} to the tokens of HTTP requests, and explains its rejections. Callers
- * of a node that requires no tokens have no share. Thread-safe.
+ * Divides a resource among the access tokens of HTTP callers with a {@link FairShare}, and explains
+ * its rejections. Callers of a node that requires no tokens have no share. Thread-safe.
  */
 public final class SharedLimit {
   private final FairShare shares;

@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Collects the {@link ClientTable} of each member. A client that has moved may be in two tables, so
- * the entries are merged by id. Used once, in steps of the node.
+ * Lists the client nodes of a ring, by collecting the {@link ClientTable} of each member. A client
+ * that has moved may be in two tables, so the entries are merged by id. Used once, in steps of the
+ * node.
  */
 final class ClientCensus {
   private static final AskOptions TIMEOUT = AskOptions.within(Duration.ofSeconds(2));

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Takes requests for the application's handlers from any thread to the node. A request counts
- * against its receiver's share of the node's calls, and delays a graceful stop, until it ends.
- * Cancelling its future withdraws it. Thread-safe.
+ * Passes service calls and entity commands from the application's threads to the event loop. A
+ * request counts against its receiver's share of the node's calls, and delays a graceful stop,
+ * until it ends. Cancelling its future withdraws it. Thread-safe.
  */
 public final class OutgoingRequests {
   /** How long a caller should wait after a rejection. */

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Reads pages of stored messages for local subscribers that lag. It reads at most {@link
+ * Reads pages of a topic's stored messages for local subscribers that lag. It reads at most {@link
  * #MAX_IN_FLIGHT} pages at a time. Requests for the same page share a read that has not started
  * yet, so a page is never older than the request for it.
  *

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Makes this node the root of topics, after loading what they have missed of their ledgers page by
- * page. To a tree, the wait is a later start of the node's leadership.
+ * Loads a topic's latest stored messages before this node becomes its multicast tree's root. To a
+ * tree, the wait is a later start of the node's leadership.
  *
  * <p>Invariant: a topic waits at most once, and only while it is in the {@link TopicTable}.
  */

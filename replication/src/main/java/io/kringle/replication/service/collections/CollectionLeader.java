@@ -20,10 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Admits the requests to the collections of an arc that this node leads, and confirms their
- * responses.
- */
+/** Admits the requests of replicated services at the Raft leader, and confirms their responses. */
 final class CollectionLeader implements LeaderDuty {
   /** Bounds the responses that wait until a majority has confirmed the leader. */
   private static final long MAX_UNCONFIRMED_BYTES = 8 << 20;

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Bounds the unanswered requests to the collections of one arc, in number, bytes and time. A
+ * Bounds the unanswered requests to replicated services at a leader, in number, bytes and time. A
  * request takes one slot, and one more for each KiB.
  *
  * <p>Invariants: at most {@value #CAPACITY} slots are taken. A sender gets a slot only while it has

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Gives callers on this node access to replicated collections, wherever they are stored. */
+/** Lets callers on this node use replicated sorted maps (collections), wherever they are stored. */
 public final class RingCollections implements ItemCollections, LocalStorage, SuspendedCollections {
   private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(50);
 

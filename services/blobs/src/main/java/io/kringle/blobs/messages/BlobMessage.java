@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of the blob catalog and the tracker, and those that ask one node about a blob. */
+/** The messages that register, list and locate blobs, and that ask one node about a blob. */
 public sealed interface BlobMessage extends Message {
 
   /** The maximum number of peers in a message. */

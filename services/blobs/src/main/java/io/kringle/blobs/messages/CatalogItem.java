@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The data that the blob catalog stores in the collections of its {@link CatalogShards}. */
+/** The stored data of the blob catalog, the index of all blobs; see {@link CatalogShards}. */
 public sealed interface CatalogItem extends Message {
 
   /** The maximum number of blobs in one shard, so that a report on all of them fits a message. */

@@ -11,9 +11,9 @@ import java.util.NavigableMap;
 import java.util.stream.IntStream;
 
 /**
- * Assigns blobs to the shards of the catalog: an id by its first bits, and a name by its hash. So a
- * shard lies on the ring amid the ids of its blobs, its leader is a neighbour of their holders, and
- * the order of the shards is that of the ids.
+ * Assigns blobs to the shards of their index (the catalog): an id by its first bits, and a name by
+ * its hash. So a shard lies on the ring amid the ids of its blobs, its leader is a neighbour of
+ * their holders, and the order of the shards is that of the ids.
  */
 public final class CatalogShards {
   /** The shards of the catalog. */

@@ -27,9 +27,9 @@ import io.kringle.ring.World;
 import java.util.Optional;
 
 /**
- * Applies the grant of one node to blobs. Key prefixes cover names, and a restricted client reaches
- * a blob only through a name that they cover. The schema checks the names in a message; only the
- * catalog knows the names behind an id, so the handlers check those.
+ * Checks which blobs the access token of a client node lets it use. Key prefixes cover names, and a
+ * restricted client reaches a blob only through a name that they cover. The schema checks the names
+ * in a message; only the catalog knows the names behind an id, so the handlers check those.
  */
 public final class BlobPermissions {
   private static final Requirement ANY_SHARD = Requirement.in(CatalogShards.ALL::contains);

@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends the requests of this node to the blob catalog. Each callback runs once, in a later step.
+ * Sends this node's requests to the blob catalog, the replicated index of all blobs. Each callback
+ * runs once, in a later step.
  */
 public final class CatalogClient {
   /** Outlasts the election of a new leader. */

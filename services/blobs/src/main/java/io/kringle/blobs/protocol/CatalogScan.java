@@ -15,9 +15,9 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Collects one page of the list of blobs from the shards. The shards are read in stripes, with one
- * request for each arc. If the first stripe does not fill the page, the others are read
- * concurrently.
+ * Collects one page of the list of all blobs from the shards of the blob catalog. The shards are
+ * read in stripes, with one request for each arc. If the first stripe does not fill the page, the
+ * others are read concurrently.
  */
 final class CatalogScan {
   private static final int STRIPE_SHARDS = 64;

@@ -48,7 +48,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** Runs the shards of the blob catalog that lie in the arcs which this node leads. */
+/** Runs the shards of the blob catalog (the index of all blobs) that this node leads. */
 final class CatalogServer {
   /** Outlasts a query of all nodes, which may reach the next leader before this one. */
   private static final Duration HAND_OVER = Duration.ofSeconds(2);

@@ -29,8 +29,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Keeps this node's copies in line with the blob catalog. It passes the changes of the disk to the
- * {@link ShardReporter}s, renews their reports with {@link Heartbeats}, and sums up what they know.
+ * Reports this node's blob copies to the blob catalog, and keeps the two in agreement. It passes
+ * the changes of the disk to the {@link ShardReporter}s, renews their reports with {@link
+ * Heartbeats}, and sums up what they know.
  */
 final class CopyReporter implements Heartbeats.Listener {
   /** The interval between reports while the catalog or this node waits for the other. */

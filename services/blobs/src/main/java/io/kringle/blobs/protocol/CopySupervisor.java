@@ -24,9 +24,9 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
- * Keeps the wanted number of durable copies of a shard's blobs, during one term of its leader. It
- * changes only the holders in the catalog; nodes learn of that in the responses to their reports.
- * After a review, it wakes the requests that are held under the id of the blob.
+ * Replaces lost copies of the blobs in one catalog shard, during one term of its leader. It changes
+ * only the holders in the catalog; nodes learn of that in the responses to their reports. After a
+ * review, it wakes the requests that are held under the id of the blob.
  */
 final class CopySupervisor {
 

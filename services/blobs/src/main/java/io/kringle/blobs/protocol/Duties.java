@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Downloads the copies that one shard has assigned to this node, and tracks their progress. */
+/** Downloads the blobs that a shard of the catalog has told this node to store. */
 final class Duties {
   private static final long RETRY_DELAY_NANOS = BlobsConfig.REPORT_INTERVAL.toNanos();
 

@@ -35,9 +35,9 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * An engine for simulated nodes. It keeps no bytes: the name of the file that is put stands for the
- * content. A download takes a fixed time once the tracker or the catalog has named a reachable node
- * with a complete copy. Not thread-safe.
+ * Simulates the storage and transfer of blobs, for simulated nodes. It keeps no bytes: the name of
+ * the file that is put stands for the content. A download takes a fixed time once the tracker or
+ * the catalog has named a reachable node with a complete copy. Not thread-safe.
  */
 public final class MemoryEngine implements BlobEngine {
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);

@@ -8,7 +8,7 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.Shards;
 import io.kringle.ring.Id;
 
-/** Maps the keys of caches to shards and items, and charges the items against the budget. */
+/** Maps cache keys to shards and storage keys, and computes the space that an entry takes. */
 public final class CacheLayout {
   /** The number makes the entries {@linkplain CollectionKind#isDisposable disposable}. */
   public static final CollectionKind KIND = new CollectionKind(40);

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Serves the shards of caches that this node leads, and groups them by arc. */
+/** Serves the shards of the distributed caches that this node leads, grouped by key range. */
 final class CacheServer {
 
   /** Bounds the number of series in the metrics. */

@@ -13,9 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Finds out how much space the members of an arc have for caches. Each member divides its budget
- * evenly among the shards that it stores, whoever leads them, and a leader keeps to the smallest
- * share. So the sum at a member is within its budget, without any agreement among leaders.
+ * Finds out how much space the replicas of a key range (arc) have for cache entries. Each member
+ * divides its budget evenly among the shards that it stores, whoever leads them, and a leader keeps
+ * to the smallest share. So the sum at a member is within its budget, without any agreement among
+ * leaders.
  *
  * <p>Caches also yield to other data. They shrink when a member passes a first threshold of space,
  * and take no values beyond a second one. Both lie before the limit at which writes are rejected.

@@ -29,8 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the loads of one node. The callers that miss a key share one request to its leader,
- * and one of them at a time runs its loader. Call it within a step; each callback runs once.
+ * Coordinates how the callers on one node load missing cache entries. The callers that miss a key
+ * share one request to its leader, and one of them at a time runs its loader. Call it within a
+ * step; each callback runs once.
  *
  * <p>Invariant: a caller receives only the result of a request that was sent after it had joined.
  * An earlier request may have been answered before an invalidation that the caller has seen.

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Serves one shard of all caches at its leader. */
+/** Serves the reads and writes of one shard of the distributed caches, at its Raft leader. */
 final class Shard implements ServiceState {
 
   static final Failure MOVED =

@@ -9,7 +9,7 @@ import io.kringle.entities.messages.MaintenanceMessage.Page;
 import io.kringle.entities.messages.MaintenanceMessage.Purge;
 import java.util.function.Consumer;
 
-/** Purges the entities of a type, page by page. It ends at the first failure. */
+/** Deletes all durable entities of a type, page by page. It ends at the first failure. */
 final class TypePurge {
   /** Half of one type's share at a single owner. */
   private static final int CONCURRENCY = Maintenance.MAX_REQUESTS / 4;

@@ -3,7 +3,7 @@ package io.kringle.bench.measure;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A round of an operation, and one of the operation with which it is compared. */
+/** One benchmark round of an operation, and one of the operation with which it is compared. */
 public record RoundPair(Measured subject, Measured reference) {
   /** Returns the subject's rate as a multiple of the reference's. */
   public double ratio() {
