@@ -1,5 +1,6 @@
 package io.kringle.testing;
 
+import io.kringle.node.LiveNode;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
@@ -46,5 +47,10 @@ public final class RingInspector {
   /** Returns whether the disk of a node names a ring, to which the node will return. */
   public static boolean remembersRing(SimulatedRing<?> ring, int node) {
     return ring.member(node).remembersRing();
+  }
+
+  /** Returns how often an operation of a node's API has got a second result. */
+  public static long repeatedResults(SimulatedRing<?> ring, int node) {
+    return ((LiveNode) ring.node(node)).calls().timers().repeatedResults();
   }
 }

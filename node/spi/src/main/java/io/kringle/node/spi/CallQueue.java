@@ -420,6 +420,7 @@ public final class CallQueue extends FutureFactory {
 
   private final class QueuedCall<T> implements Pending {
     private static final int OVER = -1;
+    private static final int ANSWERED = -2;
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
@@ -470,8 +471,11 @@ public final class CallQueue extends FutureFactory {
 
     /** Ignores a result that arrives after the call has failed. */
     private void answer(Result<T> result) {
-      if (index != OVER) {
+      if (index == ANSWERED) {
+        times.repeatedResult();
+      } else if (index != OVER) {
         leave();
+        index = ANSWERED;
         waiting.decrementAndGet();
         callbacks.completeHere(() -> complete(result));
       }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ public final class OperationTimers {
                   .map(OperationTimers::label))
           .collect(Collectors.toUnmodifiableSet());
 
+  private final LongAdder repeatedResults = new LongAdder();
   private final MeterRegistry registry;
   private final Set<String> operations;
   private final Map<Series, Timer> timers = new ConcurrentHashMap<>();
@@ -93,6 +95,15 @@ public final class OperationTimers {
               record(name, result, nanos.getAsLong() - begun);
               done.accept(result);
             });
+  }
+
+  void repeatedResult() {
+    repeatedResults.increment();
+  }
+
+  /** Returns how often an operation has reported a second result, a bug that its future hides. */
+  public long repeatedResults() {
+    return repeatedResults.sum();
   }
 
   /** Records an operation of this node. */

@@ -100,6 +100,8 @@ final class HistoryJson {
             .put("kind", outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
     if (outcome instanceof Read read) {
       json.put("version", read.version()).put("value", read.value().orElse(null));
+    } else if (outcome instanceof Operation.Found found) {
+      json.put("value", found.value());
     } else if (outcome instanceof Written written) {
       json.put("version", written.version());
     } else if (outcome instanceof Incremented sum) {
@@ -175,6 +177,7 @@ final class HistoryJson {
     Outcome outcome =
         switch (kind) {
           case "read" -> new Read(result.number("version"), result.textOrNull("value"));
+          case "found" -> new Operation.Found(result.text("value"));
           case "nothing" -> new Nothing();
           case "written" -> new Written(result.number("version"));
           case "incremented" -> new Incremented(result.number("version"), result.number("value"));

@@ -33,7 +33,7 @@ public record Operation(
       return outcome instanceof Unknown || !(call instanceof Expire);
     }
     if (call instanceof Get) {
-      return outcome instanceof Read || outcome instanceof Nothing;
+      return outcome instanceof Read || outcome instanceof Found || outcome instanceof Nothing;
     }
     if (call instanceof Increment) {
       return outcome instanceof Incremented || outcome instanceof Conflict;
@@ -103,6 +103,9 @@ public record Operation(
 
   /** The current version and value. The version is 0 if the key was never written. */
   public record Read(long version, Optional<String> value) implements Outcome {}
+
+  /** The key has this value, and its version was not reported. */
+  public record Found(String value) implements Outcome {}
 
   /** The key has no value, and its version was not reported. */
   public record Nothing() implements Outcome {}

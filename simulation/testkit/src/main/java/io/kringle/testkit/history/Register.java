@@ -45,6 +45,9 @@ record Register(
     if (outcome instanceof Read read) {
       return value.equals(read.value()) ? at(read.version()) : Optional.empty();
     }
+    if (outcome instanceof Operation.Found found) {
+      return value.equals(Optional.of(found.value())) ? Optional.of(this) : Optional.empty();
+    }
     if (outcome instanceof Nothing) {
       return value.isEmpty() ? Optional.of(this) : Optional.empty();
     }
