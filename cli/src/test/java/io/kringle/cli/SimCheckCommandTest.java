@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ class SimCheckCommandTest {
   }
 
   @Test
+  @Tag("long")
   void historyWrittenBySimulatorIsLinearizable() throws IOException {
     Path history = directory.resolve("runs.jsonl");
     assertThat(
@@ -62,7 +64,7 @@ class SimCheckCommandTest {
                 "--nodes",
                 "3",
                 "--seconds",
-                "10",
+                "5",
                 "--faults",
                 "pause",
                 "--history",

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ class SimEclipseCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportHasAllMetricsForBothRings() throws JsonProcessingException {
     String command = "sim eclipse --nodes 30 --lookups 20 --ids chosen --conduct misroute --json";
     assertThat(run(command)).as(err.toString()).isEqualTo(Exit.DONE);
@@ -91,6 +93,7 @@ class SimEclipseCommandTest {
   }
 
   @Test
+  @Tag("long")
   void publicRingReportIncludesNewcomerMetrics() {
     String ring = "sim eclipse --nodes 20 --hostile 0.1 --public --networks 1 --newcomers 2";
     assertThat(run(ring + " --lookups 20")).isEqualTo(Exit.DONE);

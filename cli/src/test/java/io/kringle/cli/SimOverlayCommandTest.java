@@ -98,6 +98,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void lookupsArriveOverALossyNetwork() throws JsonProcessingException {
     assertThat(json(SMALL + " --loss 0.02").path("lost").asInt()).isZero();
   }
@@ -113,6 +114,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void tracesOneLookupOrOneNodeOnRequest() throws JsonProcessingException {
     String hash = json(SMALL).path("trace_hash").asText();
     err.getBuffer().setLength(0);
@@ -124,6 +126,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void lostLookupsAreReportedWithCommandToTraceThem() {
     int exit = run("sim overlay --nodes 40 --lookups 400 --duration 20s --loss 0.5");
     assertThat(exit).isEqualTo(Exit.FAILED);
@@ -134,6 +137,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void readsChurnScheduleFromFile(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("churn");
     Files.writeString(file, "1 leave 0\n2 join late\n2 join later\n3 leave 7\n4 join 0\n");
@@ -157,6 +161,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
+  @Tag("long")
   void latencyMatrixYieldsLowRouteStretch(@TempDir Path directory) throws IOException {
     int rows = 100;
     StringBuilder matrix = new StringBuilder();

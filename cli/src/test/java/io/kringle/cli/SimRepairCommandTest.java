@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ class SimRepairCommandTest {
         "split | two_rings_after_s",
         "crowd --crowd 5 | crowd,refused,join_ms_p50,join_ms_p99,join_ms_max",
       })
+  @Tag("long")
   void reportHasAllMetricsOfChosenFault(String fault, String figures)
       throws JsonProcessingException {
     JsonNode report = json("sim repair --nodes 20 --seed 7 --json --fault " + fault);

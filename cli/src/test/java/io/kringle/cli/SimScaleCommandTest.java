@@ -9,6 +9,7 @@ import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,8 +31,9 @@ class SimScaleCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportsTheCostsOfAllWorkUnderChurn() throws JsonProcessingException {
-    JsonNode report = json("sim scale --nodes 12 --seed 1 --duration 20s --churn 15 --json");
+    JsonNode report = json("sim scale --nodes 12 --seed 1 --duration 25s --churn 15 --json");
     assertThat(report.path("replaced").asInt()).isPositive();
     assertThat(report.path("operations").asInt()).isGreaterThan(500);
     assertThat(report.path("failed").isInt()).isTrue();
@@ -46,7 +48,7 @@ class SimScaleCommandTest {
 
   @Test
   void traceDependsOnlyOnSeed() throws JsonProcessingException {
-    String command = "sim scale --nodes 5 --duration 1s --json --seed ";
+    String command = "sim scale --nodes 5 --duration 1s --work records,watch --json --seed ";
     String hash = json(command + 1).path("trace_hash").asText();
     assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
     assertThat(json(command + 2).path("trace_hash").asText()).isNotEqualTo(hash);

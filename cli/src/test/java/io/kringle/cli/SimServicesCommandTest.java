@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +26,10 @@ class SimServicesCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportHasAllMetrics() throws JsonProcessingException {
-    assertThat(run("sim services --seeds 1..2 --nodes 3 --seconds 5 --tasks 100 --json"))
+    assertThat(
+            run("sim services --seeds 1..2 --nodes 3 --seconds 5 --tasks 60 --faults drift --json"))
         .isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
@@ -51,8 +54,11 @@ class SimServicesCommandTest {
   }
 
   @Test
+  @Tag("long")
   void logShowsOnlyEnabledFaults() {
-    String command = "sim services --seeds 3..3 --nodes 3 --tasks 20 --faults pause --log";
+    String command =
+        "sim services --seeds 3..3 --nodes 3 --tasks 20 --seconds 8 --fault-interval 1 --faults"
+            + " pause --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +26,9 @@ class SimStoreCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportHasAllMetrics() throws JsonProcessingException {
-    assertThat(run("sim store --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
+    assertThat(run("sim store --seeds 1..2 --nodes 3 --seconds 5 --json")).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
     report.fieldNames().forEachRemaining(names::add);
@@ -53,9 +55,11 @@ class SimStoreCommandTest {
   }
 
   @Test
+  @Tag("long")
   void logShowsOnlyEnabledFaults() {
     String command =
-        "sim store --seeds 2..2 --nodes 4 --clients 2 --keys 1 --faults pause,slow-disk --log";
+        "sim store --seeds 2..2 --nodes 3 --seconds 12 --fault-interval 1 --clients 2 --keys 1"
+            + " --faults pause,slow-disk --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains(

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +26,10 @@ class SimTopicsCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportHasAllMetrics() throws JsonProcessingException {
-    assertThat(run("sim topics --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
+    assertThat(run("sim topics --seeds 1..2 --nodes 3 --seconds 5 --messages 100 --json"))
+        .isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
     report.fieldNames().forEachRemaining(names::add);
@@ -60,10 +63,11 @@ class SimTopicsCommandTest {
   }
 
   @Test
+  @Tag("long")
   void logShowsOnlyEnabledFaults() {
     String command =
-        "sim topics --seeds 3..3 --nodes 4 --subscribers 2 --topics 1 --messages 50 --faults pause"
-            + " --log";
+        "sim topics --seeds 3..3 --nodes 3 --subscribers 2 --topics 1 --messages 50 --faults pause"
+            + " --seconds 8 --fault-interval 1 --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ class SimTreesCommandTest {
   }
 
   @Test
+  @Tag("long")
   void reportHasAllMetrics() throws JsonProcessingException {
     JsonNode report = json("sim trees --nodes 20 --topics 3 --messages 2 --json");
     List<String> names = new ArrayList<>();
@@ -68,6 +70,7 @@ class SimTreesCommandTest {
   }
 
   @Test
+  @Tag("long")
   void traceDependsOnlyOnSeed() throws JsonProcessingException {
     String command = "sim trees --nodes 10 --messages 1 --json --seed ";
     String hash = json(command + 1).path("trace_hash").asText();

@@ -60,8 +60,13 @@ public class RunContext {
     return filter;
   }
 
-  /** Returns the source of the workload's and the faults' choices. */
+  /** Returns the source of the workload's choices. */
   public SeededRandom random() {
+    return random;
+  }
+
+  /** Returns the source of the faults' choices. */
+  public SeededRandom faultRandom() {
     return random;
   }
 

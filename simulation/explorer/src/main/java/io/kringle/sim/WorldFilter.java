@@ -1,8 +1,6 @@
 package io.kringle.sim;
 
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.Records;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -23,28 +21,17 @@ public interface WorldFilter extends StackFilter {
   @Override
   World around(Peer self, World world, Supplier<Inbound> node);
 
-  /** Returns a filter that applies {@code below} to the item collections, and then this filter. */
-  default WorldFilter overCollections(BiFunction<World, ItemCollections, ItemCollections> below) {
-    WorldFilter above = this;
+  /** Returns a filter that wraps only the item collections. */
+  static WorldFilter ofCollections(BiFunction<World, ItemCollections, ItemCollections> wrap) {
     return new WorldFilter() {
       @Override
       public World around(Peer self, World world, Supplier<Inbound> node) {
-        return above.around(self, world, node);
-      }
-
-      @Override
-      public ArcStorage around(ArcStorage storage) {
-        return above.around(storage);
+        return world;
       }
 
       @Override
       public ItemCollections around(World world, ItemCollections collections) {
-        return above.around(world, below.apply(world, collections));
-      }
-
-      @Override
-      public Records around(World world, Records records) {
-        return above.around(world, records);
+        return wrap.apply(world, collections);
       }
     };
   }

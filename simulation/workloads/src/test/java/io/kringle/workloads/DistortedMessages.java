@@ -35,7 +35,7 @@ public final class DistortedMessages {
     run.fuzz(MESSAGES, Confused::new);
   }
 
-  /** Each node of a ring, once that has formed. */
+  /** Each member of a ring, once that has formed. */
   private static final class Confused implements FuzzedRun.Fuzz {
     private final SplittableRandom random;
     private final MessageMutator distortion;
@@ -62,7 +62,8 @@ public final class DistortedMessages {
       return new ForwardingWorld(world) {
         @Override
         public boolean send(Peer to, Message message) {
-          boolean isConfused = world.now() > QUIET.toNanos() && random.nextInt(ONE_OF) == 0;
+          boolean isConfused =
+              !self.isClient() && world.now() > QUIET.toNanos() && random.nextInt(ONE_OF) == 0;
           Optional<Message> other = isConfused ? distortion.of(message) : Optional.empty();
           other.ifPresent(
               sent -> {

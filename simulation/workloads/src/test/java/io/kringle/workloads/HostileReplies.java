@@ -39,7 +39,7 @@ public final class HostileReplies {
     run.fuzz(REPLIES, Liars::new);
   }
 
-  /** Each node of a ring, once that has formed. */
+  /** Each member of a ring, once that has formed. {@code ClientFuzzTest} covers hostile clients. */
   private static final class Liars implements FuzzedRun.Fuzz {
     private final KryoCodec codec = new KryoCodec(Schemas.all());
     private final List<Id> ids = new ArrayList<>();
@@ -84,7 +84,10 @@ public final class HostileReplies {
         @Override
         public boolean send(Peer to, Message message) {
           boolean lies =
-              message instanceof Reply && world.now() > QUIET.toNanos() && random.nextBoolean();
+              message instanceof Reply
+                  && !self.isClient()
+                  && world.now() > QUIET.toNanos()
+                  && random.nextBoolean();
           return super.send(to, lies ? lie((Reply) message) : message);
         }
       };

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LostFenceTest {
 
   @ParameterizedTest
-  @CsvSource({"FENCES, 1", "FENCES_IN_A_SPLIT, 1"})
+  @CsvSource({"FENCES, 1", "FENCES_IN_A_SPLIT, 2"})
   void simulationDetectsLostFence(Forgotten what, long first) {
     WorldFilter bug = new ForgetfulMerge(new KryoCodec(Schemas.all()), what);
     SeedSearch.assertFound(

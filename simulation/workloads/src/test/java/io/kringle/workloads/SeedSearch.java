@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.TestSize;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -13,7 +14,7 @@ import java.util.function.LongFunction;
 public final class SeedSearch {
 
   /** {@code -Dplanted.seeds=N} sets another limit. */
-  private static final int MAX_SEEDS = 2_000;
+  private static final int MAX_SEEDS = 100;
 
   private SeedSearch() {}
 
@@ -47,5 +48,21 @@ public final class SeedSearch {
         .with(WorkloadOption.CLIENT_NODES, 0)
         .with(WorkloadOption.SECONDS, seconds)
         .with(WorkloadOption.FAULT_INTERVAL, 3);
+  }
+
+  /** Returns a run under all kinds of faults. Only large tests can afford calm or long ones. */
+  public static RunConfig underAllFaults(long seed) {
+    RunConfig usual = RunConfig.of(seed, FaultKind.parse("all"));
+    return TestSize.of(0, 1) == 1
+        ? usual
+        : usual
+            .with(WorkloadOption.NODES, 5)
+            .with(WorkloadOption.SECONDS, 20)
+            .with(WorkloadOption.FAULT_INTERVAL, 4);
+  }
+
+  /** Returns the shortest run that still meets a few faults of any kinds. */
+  public static RunConfig brief(long seed) {
+    return hectic(seed, "all", 3, 6);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.sim.explore;
 import io.kringle.codec.KryoCodec;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.sim.AgreementMonitor;
 import io.kringle.sim.Cluster;
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
@@ -30,7 +31,7 @@ import java.util.Optional;
  *       each active node is the only owner of its arc.
  *   <li>Faults: see {@link RandomFaults}.
  *   <li>Agreement: within {@link #MAX_AGREEMENT} all leaf sets are exact, the arcs cover the circle
- *       once, and this holds for {@link #STABLE_PERIOD}.
+ *       once, and this holds for ten seconds.
  *   <li>Lookups: each arrives only at the owner of its key, and the ring does not change.
  * </ol>
  */
@@ -74,12 +75,9 @@ public final class ExploreRun {
 
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
-  private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
-
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
   private static final Duration SLOWEST_GROWTH = Duration.ofSeconds(20);
   private static final Duration MAX_REST = Duration.ofSeconds(10);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final int LOOKUPS = 20;
   private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(500);
   private static final Duration MAX_LOOKUP = Duration.ofSeconds(30);
@@ -153,23 +151,15 @@ public final class ExploreRun {
    * have not noticed the partition yet.
    */
   private Optional<String> agree() {
-    long begun = simulation.now();
-    Duration waited = Duration.ZERO;
-    Optional<String> disagreement = ring.disagreement();
-    while (waited.minus(agreement).compareTo(STABLE_PERIOD) < 0
-        && agreement.compareTo(MAX_AGREEMENT) < 0) {
-      simulation.run(POLL_INTERVAL);
-      waited = Duration.ofNanos(simulation.now() - begun);
-      disagreement = ring.disagreement();
-      if (disagreement.isPresent()) {
-        agreement = waited;
-      }
-    }
-    context.log("the nodes agree: " + (disagreement.isPresent() ? "no" : "yes"));
-    return disagreement.map(
-        reason ->
+    AgreementMonitor monitor = new AgreementMonitor(simulation, ring::disagreement, seconds -> {});
+    monitor.watch(Duration.ZERO, MAX_AGREEMENT);
+    agreement = monitor.agreedAfter().orElse(MAX_AGREEMENT);
+    context.log("the nodes agree: " + (monitor.agreedAfter().isPresent() ? "yes" : "no"));
+    return monitor.agreedAfter().isPresent()
+        ? Optional.empty()
+        : Optional.of(
             "the nodes still disagreed about the ring's members %d s after the faults had ended: %s"
-                .formatted(agreement.toSeconds(), reason));
+                .formatted(agreement.toSeconds(), monitor.lastDisagreement()));
   }
 
   private Optional<String> lookUp() {

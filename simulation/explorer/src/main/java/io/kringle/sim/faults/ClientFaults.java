@@ -40,7 +40,7 @@ final class ClientFaults {
   /** Schedules the faults. Without clients, it draws no random number. */
   void begin() {
     if (!clients.isEmpty() && !kinds.isEmpty()) {
-      context.after(context.random().about(MEAN_INTERVAL), this::inject);
+      context.after(context.faultRandom().about(MEAN_INTERVAL), this::inject);
     }
   }
 
@@ -49,11 +49,11 @@ final class ClientFaults {
     if (left <= 0) {
       return;
     }
-    SimulatedMachine client = context.random().pick(clients);
+    SimulatedMachine client = context.faultRandom().pick(clients);
     Duration absence =
         Duration.ofNanos(
-            Math.min(left, context.random().between(MIN_ABSENCE, MAX_ABSENCE).toNanos()));
-    FaultKind kind = context.random().pick(kinds);
+            Math.min(left, context.faultRandom().between(MIN_ABSENCE, MAX_ABSENCE).toNanos()));
+    FaultKind kind = context.faultRandom().pick(kinds);
     if (client.isAwake() && !client.isLeaving()) {
       context.log("fault of %s for %d ms: %s".formatted(client, absence.toMillis(), kind));
       switch (kind) {
@@ -67,7 +67,7 @@ final class ClientFaults {
   }
 
   private void crash(SimulatedMachine client) {
-    if (context.random().chance(0.5)) {
+    if (context.faultRandom().chance(0.5)) {
       client.kill();
     } else {
       client.vanish();

@@ -24,7 +24,7 @@ record DiskFaults(RunContext context, Fleet ring) {
     return List.of(
         new Fault(FaultKind.SLOW_DISK, () -> slow(1)),
         new Fault(FaultKind.SLOW_DISK, () -> slow(several())),
-        new Fault(FaultKind.SLOW_DISK, () -> stall(context.random().between(1, MAX_VICTIMS))),
+        new Fault(FaultKind.SLOW_DISK, () -> stall(context.faultRandom().between(1, MAX_VICTIMS))),
         new Fault(FaultKind.FULL_DISK, () -> fill(1)),
         new Fault(FaultKind.FULL_DISK, () -> fill(several())),
         new Fault(FaultKind.FULL_DISK, () -> refuse(1)),
@@ -33,20 +33,20 @@ record DiskFaults(RunContext context, Fleet ring) {
   }
 
   private int several() {
-    return context.random().between(2, MAX_VICTIMS);
+    return context.faultRandom().between(2, MAX_VICTIMS);
   }
 
   private List<SimulatedMachine> some(int count) {
-    return context.random().some(ring.members(), count);
+    return context.faultRandom().some(ring.members(), count);
   }
 
   private Duration duration() {
-    return context.random().between(MIN_DURATION, MAX_DURATION);
+    return context.faultRandom().between(MIN_DURATION, MAX_DURATION);
   }
 
   private void slow(int count) {
     for (SimulatedMachine victim : some(count)) {
-      Duration time = context.random().between(FASTEST, SLOWEST);
+      Duration time = context.faultRandom().between(FASTEST, SLOWEST);
       Duration duration = duration();
       log(victim, "takes " + time.toMillis() + " ms", duration);
       victim.disk().delay(time);
@@ -58,7 +58,7 @@ record DiskFaults(RunContext context, Fleet ring) {
   private void stall(int count) {
     for (SimulatedMachine victim : some(count)) {
       WritePressure level =
-          context.random().chance(0.5) ? WritePressure.HIGH : WritePressure.STALLED;
+          context.faultRandom().chance(0.5) ? WritePressure.HIGH : WritePressure.STALLED;
       Duration duration = duration();
       log(victim, "reports the write pressure " + level, duration);
       victim.disk().pressure(level);
@@ -69,7 +69,7 @@ record DiskFaults(RunContext context, Fleet ring) {
   /** Makes disks report low or no free space. */
   private void fill(int count) {
     for (SimulatedMachine victim : some(count)) {
-      SpaceLevel level = context.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
+      SpaceLevel level = context.faultRandom().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
       Duration duration = duration();
       log(victim, "is " + level.name().toLowerCase(Locale.ROOT), duration);
       victim.disk().spaceLevel(level);
@@ -96,7 +96,7 @@ record DiskFaults(RunContext context, Fleet ring) {
       if (!isLeft && ring.mayLoseDisk(victim)) {
         victim
             .disk()
-            .rot(new SplittableRandom(context.random().word()))
+            .rot(new SplittableRandom(context.faultRandom().word()))
             .ifPresent(
                 place ->
                     context.log(

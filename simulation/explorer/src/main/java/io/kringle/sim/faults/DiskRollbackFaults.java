@@ -36,13 +36,13 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
   }
 
   private List<SimulatedMachine> one() {
-    return context.random().some(ring.active(), 1);
+    return context.faultRandom().some(ring.active(), 1);
   }
 
   private void copy() {
     for (SimulatedMachine victim : one()) {
       DirectoryBackup copy = victim.copyWithout(0);
-      Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
+      Duration age = context.faultRandom().between(YOUNGEST_COPY, OLDEST_COPY);
       context.after(age, () -> putBackWhenSafe(victim, copy));
     }
   }
@@ -64,7 +64,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
       DirectoryBackup copy = victim.copyWithout(0);
       List<SimulatedMachine> fellows = fellows(victim);
       if (!fellows.isEmpty()) {
-        Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
+        Duration age = context.faultRandom().between(YOUNGEST_COPY, OLDEST_COPY);
         context.after(age, () -> leaveBehind(fellows, victim, copy));
       }
     }
@@ -77,7 +77,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
         .findFirst()
         .map(
             arc ->
-                context.random().some(ring.up(), Integer.MAX_VALUE).stream()
+                context.faultRandom().some(ring.up(), Integer.MAX_VALUE).stream()
                     .filter(up -> !up.equals(victim) && arc.members().contains(up.self()))
                     .toList())
         .orElse(List.of());
@@ -91,7 +91,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
     SimulatedMachine laggard = fellows.get(0);
     context.log(laggard + " is killed so that its replica falls behind the others");
     laggard.kill();
-    Duration lag = context.random().between(MIN_LAG, MAX_LAG);
+    Duration lag = context.faultRandom().between(MIN_LAG, MAX_LAG);
     context.after(
         lag,
         () -> {
@@ -108,7 +108,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
 
   private void loseTail() {
     for (SimulatedMachine victim : one()) {
-      putBack(victim, victim.copyWithout(context.random().between(1, MAX_BATCHES)));
+      putBack(victim, victim.copyWithout(context.faultRandom().between(1, MAX_BATCHES)));
     }
   }
 
@@ -137,7 +137,8 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
   private void rotLog() {
     for (SimulatedMachine victim : one()) {
       boolean isRotten =
-          mayForget(victim) && victim.disk().rotLog(new SplittableRandom(context.random().word()));
+          mayForget(victim)
+              && victim.disk().rotLog(new SplittableRandom(context.faultRandom().word()));
       if (isRotten) {
         context.log(victim + " has a bit flipped in its write-ahead log, and is killed");
         victim.kill();
@@ -147,7 +148,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
   }
 
   private void startSoon(SimulatedMachine victim) {
-    Duration pause = context.random().between(MIN_START_DELAY, MAX_START_DELAY);
+    Duration pause = context.faultRandom().between(MIN_START_DELAY, MAX_START_DELAY);
     context.after(pause, victim::startIfDown);
   }
 }

@@ -32,7 +32,7 @@ final class LinkFaults {
   LinkFaults(RunContext context, Cluster<?> ring) {
     this.context = context;
     this.ring = ring;
-    this.random = context.random();
+    this.random = context.faultRandom();
     this.network = context.simulation().network();
   }
 

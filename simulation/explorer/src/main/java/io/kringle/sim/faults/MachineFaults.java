@@ -6,7 +6,6 @@ import io.kringle.sim.RunContext;
 import io.kringle.sim.fleet.Fleet;
 import io.kringle.sim.fleet.RandomSettings;
 import io.kringle.sim.fleet.SimulatedMachine;
-import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,30 +45,17 @@ record MachineFaults(RunContext context, Fleet ring, RandomSettings settings) {
   private void suspend() {
     List<SimulatedMachine> leading =
         ring.up().stream().filter(MachineFaults::leadsRecords).toList();
-    context.random().any(leading.isEmpty() ? ring.up() : leading).ifPresent(this::suspend);
+    context.faultRandom().any(leading.isEmpty() ? ring.up() : leading).ifPresent(this::suspend);
   }
 
   private void suspend(SimulatedMachine process) {
-    Duration duration = context.random().between(MIN_SUSPENSION, MAX_SUSPENSION);
-    Duration network = context.random().between(MIN_NETWORK_DELAY, MAX_NETWORK_DELAY);
+    Duration duration = context.faultRandom().between(MIN_SUSPENSION, MAX_SUSPENSION);
+    Duration network = context.faultRandom().between(MIN_NETWORK_DELAY, MAX_NETWORK_DELAY);
     context.log(
         "%s is suspended for %d ms, like a sleeping laptop, and its network stays down for another %d ms"
             .formatted(process, duration.toMillis(), network.toMillis()));
-    Id self = process.self().id();
-    List<Id> others =
-        ring.members().stream()
-            .map(other -> other.self().id())
-            .filter(other -> !other.equals(self))
-            .toList();
-    SimulatedNetwork links = context.simulation().network();
-    links.partition(List.of(self), others);
+    ring.cutOff(process, duration.plus(network));
     process.pause(duration);
-    context.after(
-        duration.plus(network),
-        () -> {
-          others.forEach(other -> links.join(self, other));
-          others.forEach(other -> links.join(other, self));
-        });
   }
 
   private static boolean leadsRecords(SimulatedMachine process) {
@@ -82,9 +68,9 @@ record MachineFaults(RunContext context, Fleet ring, RandomSettings settings) {
    * valid.
    */
   private void restart() {
-    int count = context.random().between(1, MAX_RESTARTED);
-    for (SimulatedMachine one : context.random().some(ring.up(), count)) {
-      Duration after = context.random().between(MIN_RESTART_DELAY, MAX_RESTART_DELAY);
+    int count = context.faultRandom().between(1, MAX_RESTARTED);
+    for (SimulatedMachine one : context.faultRandom().some(ring.up(), count)) {
+      Duration after = context.faultRandom().between(MIN_RESTART_DELAY, MAX_RESTART_DELAY);
       context.log("%s is killed, and will restart after %d ms".formatted(one, after.toMillis()));
       one.kill();
       context.after(after, one::startIfDown);
@@ -93,8 +79,8 @@ record MachineFaults(RunContext context, Fleet ring, RandomSettings settings) {
 
   /** Crashes all nodes of one zone at once, and restarts them later. */
   private void failZone() {
-    String zone = settings.zoneOf(context.random().pick(ring.members()).self());
-    Duration outage = context.random().between(Duration.ofSeconds(1), Duration.ofSeconds(60));
+    String zone = settings.zoneOf(context.faultRandom().pick(ring.members()).self());
+    Duration outage = context.faultRandom().between(Duration.ofSeconds(1), Duration.ofSeconds(60));
     context.log("%s fails for %d ms".formatted(zone, outage.toMillis()));
     for (SimulatedMachine process : ring.up()) {
       if (settings.zoneOf(process.self()).equals(zone)) {

@@ -33,7 +33,7 @@ final class NodeFaults<M extends Machine> {
   NodeFaults(RunContext context, Cluster<M> ring, Supplier<Duration> left, boolean disksAreLost) {
     this.context = context;
     this.ring = ring;
-    this.random = context.random();
+    this.random = context.faultRandom();
     this.left = left;
     this.disksAreLost = disksAreLost;
   }

@@ -37,7 +37,7 @@ public final class RandomFaults<M extends Machine> {
   public RandomFaults(RunContext context, Cluster<M> ring, Set<FaultKind> allowed) {
     this.context = context;
     this.ring = ring;
-    this.random = context.random();
+    this.random = context.faultRandom();
     this.links = new LinkFaults(context, ring);
     this.mean = random.between(BUSIEST, CALMEST);
     NodeFaults<M> nodes =

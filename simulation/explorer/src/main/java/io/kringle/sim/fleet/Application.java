@@ -41,6 +41,11 @@ public final class Application {
     return !hasEnded && machine.isUp();
   }
 
+  /** Returns whether the machine is retired. Its process may still be leaving the ring. */
+  public boolean hasDeparted() {
+    return machine.isRetired;
+  }
+
   /** Runs a task on the node's clock: not while the process is paused, and not after its end. */
   public void after(Duration delay, Runnable task) {
     var unused = kringle.clock().after(delay, task);

@@ -3,6 +3,7 @@ package io.kringle.sim.fleet;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Records;
 import io.kringle.ring.World;
 import io.kringle.sim.Figure;
 import io.kringle.sim.workload.HistoryText;
@@ -41,6 +42,11 @@ public interface Driver {
     return collections;
   }
 
+  /** Wraps the records of a new instance of a node, to see what the API does not show. */
+  default Records observe(Records records) {
+    return records;
+  }
+
   /** Called for each new instance of a node. A process has several if its node restarts. */
   default void assembled(NodeStack stack) {}
 
@@ -63,7 +69,7 @@ public interface Driver {
   default void check() {}
 
   /** Checks in the healed ring that all acknowledged data is there. May block. */
-  void audit();
+  default void audit() {}
 
   /** Checks what the driver has recorded, at the end, and also if the ring has not healed. */
   default void checkHistory() {}
@@ -100,7 +106,7 @@ public interface Driver {
    *
    * @param backupNanos when that backup began; data that was acknowledged later may be missing
    */
-  void ringDestroyed(long backupNanos);
+  default void ringDestroyed(long backupNanos) {}
 
   /** Restores what {@link #backUpFiles} has saved. May block. */
   default void restoreFiles() {}

@@ -10,6 +10,7 @@ import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import io.kringle.testing.StackFilter;
 import io.kringle.testkit.SimulatedBalancer;
+import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -154,11 +155,32 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
 
   /** Returns the processes on which the drivers have started, and that are not paused. */
   public List<Application> callers() {
-    List<Application> callers = new ArrayList<>();
-    for (SimulatedMachine machine : machines) {
-      machine.running().filter(node -> node.isStarted && machine.isAwake()).ifPresent(callers::add);
-    }
-    return callers;
+    return machines.stream().flatMap(machine -> machine.caller().stream()).toList();
+  }
+
+  /** Returns a random one of the {@link #callers}, mostly without listing them. */
+  Optional<Application> anyCaller() {
+    return context
+        .random()
+        .any(machines)
+        .flatMap(SimulatedMachine::caller)
+        .or(() -> context.random().any(callers()));
+  }
+
+  /** Cuts all links of a machine for a time. */
+  public void cutOff(SimulatedMachine machine, Duration time) {
+    SimulatedNetwork network = context.simulation().network();
+    List<SimulatedMachine> others = machines.stream().filter(other -> other != machine).toList();
+    network.partition(
+        List.of(machine.self().id()), others.stream().map(other -> other.self().id()).toList());
+    context.after(
+        time,
+        () -> {
+          for (SimulatedMachine other : others) {
+            network.join(machine.self().id(), other.self().id());
+            network.join(other.self().id(), machine.self().id());
+          }
+        });
   }
 
   /** Starts a node on a new machine. A member without seeds founds a ring. */
@@ -223,6 +245,7 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
   /** Throws away a machine that is down, with its disk. */
   public void retire(SimulatedMachine machine) {
     machine.volume.erase();
+    machine.isRetired = true;
     machines.remove(machine);
     count(machine, false);
   }

@@ -99,7 +99,11 @@ public final class FleetFilter implements StackFilter {
 
   @Override
   public Records around(World world, Records records) {
-    return context.filter().around(world, records);
+    Records observed = records;
+    for (Driver driver : drivers) {
+      observed = driver.observe(observed);
+    }
+    return context.filter().around(world, observed);
   }
 
   @Override

@@ -1,13 +1,19 @@
 package io.kringle.sim.fleet;
 
 import io.kringle.KringleException;
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
+import io.kringle.node.operations.OperationFailure;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.sim.RunContext;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.workload.RunConfig;
+import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -42,6 +48,7 @@ public final class RingContext extends RunContext {
   private final boolean mayNeedCuts;
   private final Fleet fleet = new Fleet(this);
   private final OpenCalls calls = new OpenCalls(this);
+  private final SeededRandom faultRandom;
   private long faultEndNanos;
   private boolean haveFaultsEnded;
   private boolean isNetworkUnreliable;
@@ -62,12 +69,28 @@ public final class RingContext extends RunContext {
     return new RingContext(config.newContext(), config, hasOperator, isLight);
   }
 
+  /** Creates the context of a run without random faults, on a network of the caller's choice. */
+  public static RingContext on(Simulation simulation) {
+    RunConfig config = RunConfig.of(simulation.seed(), Set.of());
+    return new RingContext(
+        config.newContext(new KryoCodec(Schemas.all()), simulation), config, false, true);
+  }
+
   private RingContext(RunContext run, RunConfig config, boolean hasOperator, boolean isLight) {
     super(run.simulation(), run.codec(), run.filter());
     this.config = config;
     this.hasOperator = hasOperator;
     this.isLight = isLight;
+    faultRandom = new SeededRandom(random().word());
     mayNeedCuts = !hasOperator || random().chance(NEEDS_CUTS);
+  }
+
+  /**
+   * Separate from {@link #random}, so that a seed keeps its faults if a protocol's timing changes.
+   */
+  @Override
+  public SeededRandom faultRandom() {
+    return faultRandom;
   }
 
   public RunConfig config() {
@@ -95,7 +118,7 @@ public final class RingContext extends RunContext {
 
   /** Returns whether neither faults nor procedures disturb the ring. */
   public boolean isUndisturbed() {
-    return !hasOperator && config.faults().isEmpty();
+    return !hasOperator && config.faults().isEmpty() && faultEndNanos == 0;
   }
 
   /**
@@ -155,7 +178,7 @@ public final class RingContext extends RunContext {
 
   /** Returns a random one of the {@link Fleet#callers}, if there is one. */
   public Optional<Application> anyCaller() {
-    return random().any(fleet.callers());
+    return fleet.anyCaller();
   }
 
   /** Passes on the result of an operation, and ignores a failure that the API documents. */
@@ -212,6 +235,16 @@ public final class RingContext extends RunContext {
   /** Describes the oldest call that is {@linkplain #follow followed} and has not completed. */
   public Optional<String> openCall() {
     return calls.check();
+  }
+
+  /** Runs steps that block, and returns why they have ended the run, if they have. */
+  public Optional<String> attempt(Runnable steps) {
+    try {
+      steps.run();
+      return Optional.empty();
+    } catch (Abort | OperationFailure abort) {
+      return Optional.ofNullable(abort.getMessage());
+    }
   }
 
   /** Blocks for a time. */

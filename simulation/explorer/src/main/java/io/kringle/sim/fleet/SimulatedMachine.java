@@ -34,6 +34,8 @@ public final class SimulatedMachine implements Machine {
   /** Whether the node belongs to the ring, dead or alive, and was not told to leave. */
   boolean isCounted;
 
+  boolean isRetired;
+
   /** The time before which the supervisor restarts no process. */
   private long restartNanos;
 
@@ -70,6 +72,10 @@ public final class SimulatedMachine implements Machine {
   /** Returns the process, if it runs. */
   public Optional<Application> running() {
     return process.filter(Application::isRunning);
+  }
+
+  Optional<Application> caller() {
+    return running().filter(node -> node.isStarted && isAwake());
   }
 
   Application created(Kringle node) {

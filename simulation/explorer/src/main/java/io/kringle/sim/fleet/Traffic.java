@@ -2,6 +2,7 @@ package io.kringle.sim.fleet;
 
 import io.kringle.Kringle;
 import io.kringle.ring.Id;
+import io.kringle.testing.RingInspector;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -86,18 +87,25 @@ public final class Traffic implements Fleet.Listener {
     context.await(context::openCall);
     drivers.forEach(Driver::audit);
     context.await(context::openCall);
-    drivers.forEach(Driver::check);
+    check();
   }
 
   private void watch() {
-    for (Application node : context.fleet().joined()) {
-      node.machine().stack().ringId().ifPresent(id -> isIn(node, id));
-    }
-    drivers.forEach(Driver::check);
+    check();
     var unused = context.openCall();
     context.after(
         pace.get().filter(slow -> slow.compareTo(CHECK_INTERVAL) > 0).orElse(CHECK_INTERVAL),
         this::watch);
+  }
+
+  private void check() {
+    for (Application node : context.fleet().joined()) {
+      node.machine().stack().ringId().ifPresent(id -> isIn(node, id));
+      if (RingInspector.repeatedResults(context.fleet().ring(), node.machine().number()) > 0) {
+        context.fail("a call on " + node + " got a second response");
+      }
+    }
+    drivers.forEach(Driver::check);
   }
 
   private void isIn(Application node, Id ring) {

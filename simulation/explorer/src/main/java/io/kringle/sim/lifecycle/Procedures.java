@@ -39,7 +39,10 @@ public final class Procedures {
   /** Most seeds have the smallest ring, which has no spare node. */
   private static final List<Integer> SIZES = List.of(3, 3, 3, 4, 4, 5);
 
-  private static final Duration WARM_UP = Duration.ofSeconds(20);
+  private static final Duration WARM_UP = Duration.ofSeconds(10);
+
+  /** The time for which the drivers go on after the last fault. */
+  private static final Duration CALM = Duration.ofSeconds(3);
 
   /** Longer than any operation of a driver takes. */
   private static final Duration COOL_DOWN = Duration.ofSeconds(15);
@@ -136,7 +139,7 @@ public final class Procedures {
 
   private void end() {
     operator.awaitCalm();
-    context.sleep(COOL_DOWN);
+    context.sleep(CALM);
     context.faultsEnd();
     traffic.calmDown();
     context.sleep(COOL_DOWN);

@@ -106,17 +106,10 @@ final class UnplannedFaults {
       case CRASH -> victim.killFor(lasts);
       case PAUSE -> victim.pause(lasts);
       case SLOW_DISK -> fleet.ring().slowDisk(victim.number(), SLOW_COMMIT);
-      case PARTITION -> fleet.ring().partition(List.of(victim.number()), others(victim));
+      case PARTITION -> fleet.cutOff(victim, lasts);
       default -> throw new IllegalArgumentException(kind + " is no fault of one node");
     }
     context.after(lasts, () -> end(victim));
-  }
-
-  private List<Integer> others(SimulatedMachine victim) {
-    return fleet.all().stream()
-        .filter(other -> other != victim)
-        .map(other -> other.number())
-        .toList();
   }
 
   private void end(SimulatedMachine victim) {

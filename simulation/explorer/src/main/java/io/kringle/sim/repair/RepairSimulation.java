@@ -5,6 +5,7 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
+import io.kringle.sim.AgreementMonitor;
 import io.kringle.sim.Distribution;
 import io.kringle.sim.LargeRing;
 import io.kringle.sim.Report;

@@ -1,6 +1,5 @@
 package io.kringle.sim.run;
 
-import io.kringle.node.operations.OperationFailure;
 import io.kringle.sim.faults.AllFaults;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.Fleet;
@@ -61,14 +60,17 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
         hasProcedures ? Optional.of(new Procedures(context, traffic)) : Optional.empty();
     context.check(
         () -> {
-          try {
-            procedures.ifPresentOrElse(Procedures::run, () -> serveUnderFaults(context, traffic));
-            traffic.audit();
-            return checkHistories(context, traffic);
-          } catch (RingContext.Abort | OperationFailure abort) {
-            return checkHistories(context, traffic)
-                .or(() -> Optional.ofNullable(abort.getMessage()));
+          Optional<String> abort =
+              context.attempt(
+                  () -> {
+                    procedures.ifPresentOrElse(
+                        Procedures::run, () -> serveUnderFaults(context, traffic));
+                    traffic.audit();
+                  });
+          if (context.violation().isEmpty()) {
+            traffic.drivers().forEach(Driver::checkHistory);
           }
+          return abort;
         });
     close(context);
     RunResult result = RunResult.of(context).withHistory(traffic.drivers().get(0).history());
@@ -97,13 +99,6 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
     traffic.calmDown();
     context.await(context::openCall);
     context.await(() -> fleet.disagreement().or(context.replicas()::disagreement));
-  }
-
-  private static Optional<String> checkHistories(RingContext context, Traffic traffic) {
-    if (context.violation().isEmpty()) {
-      traffic.drivers().forEach(Driver::checkHistory);
-    }
-    return context.violation();
   }
 
   private static void close(RingContext context) {

@@ -6,7 +6,6 @@ import io.kringle.sim.RunContext;
 import io.kringle.testkit.Simulation;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Reports whether one run of a simulation test passed, and what it measured.
@@ -40,11 +39,6 @@ public record RunResult(
 
   public RunResult withHistory(HistoryText operations) {
     return new RunResult(seed, violation, measurements, traceHash, log, operations);
-  }
-
-  /** Returns a copy that has the violation of a further check, if this result has none. */
-  public RunResult and(Supplier<Optional<String>> check) {
-    return new RunResult(seed, violation.or(check), measurements, traceHash, log, history);
   }
 
   /** Returns a copy whose violation, if it has one, is followed by more lines. */

@@ -44,7 +44,9 @@ public record WorkloadOption(
 
   /** Returns the options of a ring under random faults, followed by those of its drivers. */
   public static List<WorkloadOption> ofFaultyRing(WorkloadOption... ofDrivers) {
-    return Stream.concat(Stream.of(NODES, CLIENT_NODES, SECONDS), Stream.of(ofDrivers)).toList();
+    return Stream.concat(
+            Stream.of(NODES, CLIENT_NODES, SECONDS, FAULT_INTERVAL), Stream.of(ofDrivers))
+        .toList();
   }
 
   /** Creates an option whose value is a plain integer. */

@@ -48,6 +48,7 @@ class ExploreTest {
     "6119, a dead leaf on the farther half of the circle was thought to be beyond the other's",
     "8767, as 1565"
   })
+  @Tag("long")
   void regressionSeedsPass(long seed, String bug) {
     assertThat(run(seed, WorldFilter.NONE).violation()).as(bug).isEmpty();
   }
@@ -58,38 +59,44 @@ class ExploreTest {
   }
 
   private static long traceHash(long first, int threads) {
-    RunConfig config = config(first).with(ExploreRun.NODES, 8);
-    return SeedRuns.run(ExploreRun.WORKLOAD::run, config, 4, threads, result -> {}).traceHash();
+    RunConfig config = config(first).with(ExploreRun.NODES, 8).with(ExploreRun.MINUTES, 1);
+    return SeedRuns.run(ExploreRun.WORKLOAD::run, config, 2, threads, result -> {}).traceHash();
   }
 
   @Test
+  @Tag("long")
   void detectsMissingLeafSetRepair() {
     assertFound(Faulty.unsent((to, message) -> message instanceof RingMessage.Probe), 10, "");
   }
 
   @Test
+  @Tag("long")
   void detectsTimerThatNeverFires() {
     Duration longer = Duration.ofSeconds(5);
     assertFound(Faulty.withoutTimers(delay -> delay.compareTo(longer) >= 0), 20, "");
   }
 
   @Test
+  @Tag("long")
   void detectsProbeThatNeverTimesOut() {
     Duration timeout = RingConfig.DEFAULT.probeTimeout();
     assertFound(Faulty.withoutTimers(timeout::equals), 5, "still disagreed");
   }
 
   @Test
+  @Tag("long")
   void detectsNodeThatIgnoresJoinRequests() {
     assertFound(Faulty.unsent((to, message) -> message instanceof RingMessage.JoinReply), 10, "");
   }
 
   @Test
+  @Tag("long")
   void detectsOffByOneInOwnershipBorder() {
     assertFound(Faulty.borderOffByOne(), 10, "must arrive exactly once");
   }
 
   @Test
+  @Tag("long")
   void detectsNodeThatServesBeforeAnnouncingItself() {
     assertFound(Faulty.activeBeforeItIsAnnounced(), 5, "serve requests too early");
   }

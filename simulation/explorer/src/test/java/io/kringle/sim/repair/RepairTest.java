@@ -66,7 +66,7 @@ class RepairTest {
   /**
    * The crash of seed 7 took more than two minutes to heal while nodes took only those for alive
    * that knew them. That of seed 2 left two rings until gaps were searched, which {@code
-   * GapSearchTest} also covers.
+   * GapSearchTest} also covers. Both had the ring of the large tests.
    */
   static LongStream lateSeeds() {
     return LongStream.of(7, 2).limit(TestSize.of(1, 2));
@@ -77,7 +77,7 @@ class RepairTest {
   void regressionSeedsConvergeInTimeAfterMassCrash(long seed) throws IOException {
     Report report =
         repair(
-            new RepairPlan(RepairFault.CRASH, 1_000, 20, seed, Optional.empty()),
+            new RepairPlan(RepairFault.CRASH, TestSize.of(200, 1_000), 20, seed, Optional.empty()),
             UnaryOperator.identity());
     assertThat(report.values()).containsEntry("violation", null);
     isWithinTheMark(report.number("agreed_after_s"));

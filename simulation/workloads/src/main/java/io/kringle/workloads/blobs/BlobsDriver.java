@@ -51,6 +51,7 @@ public final class BlobsDriver implements Driver {
   private final RingContext context;
   private final Acknowledged blobs;
   private final UsedShards shards;
+  private final Map<String, String> contents = new HashMap<>();
   private final Map<String, BlobId> ids = new HashMap<>();
   private final Map<Volume, Disk> disks = new LinkedHashMap<>();
   private final List<Application> nodes = new ArrayList<>();
@@ -74,7 +75,10 @@ public final class BlobsDriver implements Driver {
   }
 
   private String content(String name) {
-    return shards.name(name, content -> CatalogShards.of(MemoryEngine.manifest(content).id()));
+    return contents.computeIfAbsent(
+        name,
+        absent ->
+            shards.name(name, content -> CatalogShards.of(MemoryEngine.manifest(content).id())));
   }
 
   private BlobId id(String name) {

@@ -8,7 +8,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.sim.Figure;
-import io.kringle.sim.Measurements;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.workload.HistoryText;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -35,18 +34,16 @@ final class BlobsRun {
   /** The number of events for each piece between two checks of a node's invariants. */
   private static final int CHECK_INTERVAL = 8;
 
-  final LinkModel network = new LinkModel();
-  final Measurements measurements = new Measurements();
+  final RunContext context;
+  final LinkModel network;
   final SplittableRandom random;
 
-  private final long seed;
   private final BlobsPlan plan;
   private final int receivers;
 
   /** The receivers, then the sources. A peer's incarnation is its index. */
   private final List<ModelNode> nodes = new ArrayList<>();
 
-  private final List<String> log = new ArrayList<>();
   private final LinkModel.Port trackerPort;
   private Tracker tracker = new Tracker(TRACKER_ENTRIES);
   private long trackerUpNanos;
@@ -55,38 +52,49 @@ final class BlobsRun {
   private int pending;
 
   private long lastFinishNanos;
+  private long events;
 
   BlobsRun(RunConfig config) {
-    seed = config.seed();
-    random = new SplittableRandom(seed).split();
+    context = config.newContext();
+    network = new LinkModel(context.simulation());
+    random = new SplittableRandom(config.seed()).split();
     plan = BlobsPlan.of(config);
     receivers = config.get(BlobsWorkload.NODES);
     trackerPort = network.new Port(plan.rate());
   }
 
   RunResult run() {
-    log.add(plan.toString());
+    context.log(plan.toString());
     createNodes();
     scheduleFaults();
-    Optional<String> violation = Optional.empty();
-    try {
-      long limitNanos = 100 * plan.copyNanos() + Duration.ofMinutes(10).toNanos();
-      network.after(limitNanos, () -> Invariant.holds(false, pending + " downloads never end"));
-      int checkInterval =
-          CHECK_INTERVAL * plan.lengths().stream().mapToInt(Manifest::piecesFor).sum();
-      for (long events = 1; pending > 0; events++) {
-        network.step();
-        if (events % checkInterval == 0) {
-          check(anyNode());
-        }
-      }
-      nodes.forEach(this::check);
-      tracker.checkInvariants();
-    } catch (IllegalStateException broken) {
-      violation = Optional.of(String.valueOf(broken.getMessage()));
-    }
+    context.check(this::distribute);
     measure();
-    return new RunResult(seed, violation, measurements, network.traceHash(), log, HistoryText.NONE);
+    return new RunResult(
+        context.simulation().seed(),
+        context.violation(),
+        context.measured(),
+        network.traceHash(),
+        context.logLines(),
+        HistoryText.NONE);
+  }
+
+  private Optional<String> distribute() {
+    int checkInterval =
+        CHECK_INTERVAL * plan.lengths().stream().mapToInt(Manifest::piecesFor).sum();
+    boolean haveEnded =
+        context
+            .simulation()
+            .runUntil(
+                () -> {
+                  if (++events % checkInterval == 0) {
+                    check(anyNode());
+                  }
+                  return pending == 0;
+                },
+                Duration.ofMinutes(10).plusNanos(100 * plan.copyNanos()));
+    nodes.forEach(this::check);
+    tracker.checkInvariants();
+    return haveEnded ? Optional.empty() : Optional.of(pending + " downloads never end");
   }
 
   private void createNodes() {
@@ -142,7 +150,7 @@ final class BlobsRun {
   }
 
   private void killTracker() {
-    log.add(time() + " the tracker dies");
+    context.log("the tracker dies");
     tracker = new Tracker(TRACKER_ENTRIES);
     trackerUpNanos = network.now() + TRACKER_OUTAGE.toNanos();
   }
@@ -239,24 +247,20 @@ final class BlobsRun {
         if (node.peer.incarnation() >= receivers) {
           record(BlobsWorkload.SOURCE_COPIES, (double) copy.sentBytes / copy.length);
         } else if (node.isUp() && !node.poisoner) {
-          measurements.add(copy.delivered ? BlobsWorkload.COMPLETED : BlobsWorkload.STALLED, 1);
+          context.count(copy.delivered ? BlobsWorkload.COMPLETED : BlobsWorkload.STALLED, 1);
         }
       }
     }
     record(BlobsWorkload.TIME_RATIO, (double) lastFinishNanos / plan.copyNanos());
     record(BlobsWorkload.SECONDS, lastFinishNanos / 1e9);
-    measurements.add(Figure.MESSAGES, network.messages());
+    context.count(Figure.MESSAGES, network.messages());
   }
 
   private void record(Figure figure, double value) {
-    measurements.max(figure, Math.round(value * BlobsWorkload.PARTS));
+    context.measured().max(figure, Math.round(value * BlobsWorkload.PARTS));
   }
 
   void log(ModelNode node, String event) {
-    log.add(time() + " " + node.peer.endpoint().host() + " " + event);
-  }
-
-  private String time() {
-    return String.format(Locale.ROOT, "%10.4f s", network.now() / 1e9);
+    context.log(node.peer.endpoint().host() + " " + event);
   }
 }

@@ -1,9 +1,11 @@
 package io.kringle.workloads.blobs;
 
 import io.kringle.common.Timer;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,38 +27,16 @@ final class LinkModel {
   /** The bytes of IP, TCP, TLS and frame headers for each message. */
   private static final int HEADER_BYTES = 100;
 
-  private final PriorityQueue<Event> events = new PriorityQueue<>();
-  private long nowNanos;
-  private long scheduled;
+  private final Simulation simulation;
   private long messages;
   private long traceHash;
 
-  private static final class Event implements Comparable<Event>, Timer {
-    final long atNanos;
-    final long order;
-    @Nullable Runnable task;
-
-    Event(long atNanos, long order, Runnable task) {
-      this.atNanos = atNanos;
-      this.order = order;
-      this.task = task;
-    }
-
-    @Override
-    public void cancel() {
-      task = null;
-    }
-
-    @Override
-    public int compareTo(Event other) {
-      return atNanos == other.atNanos
-          ? Long.compare(order, other.order)
-          : Long.compare(atNanos, other.atNanos);
-    }
+  LinkModel(Simulation simulation) {
+    this.simulation = simulation;
   }
 
   long now() {
-    return nowNanos;
+    return simulation.now();
   }
 
   long messages() {
@@ -68,33 +48,30 @@ final class LinkModel {
   }
 
   Timer after(long delayNanos, Runnable task) {
-    Event event = new Event(nowNanos + delayNanos, scheduled++, task);
-    events.add(event);
-    return event;
-  }
-
-  /** Runs the next event. */
-  void step() {
-    Event event = events.remove();
-    nowNanos = event.atNanos;
-    if (event.task != null) {
-      event.task.run();
-    }
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    simulation.at(
+        Duration.ofNanos(delayNanos),
+        () -> {
+          if (!isCancelled.get()) {
+            task.run();
+          }
+        });
+    return () -> isCancelled.set(true);
   }
 
   /** Sends a message outside any connection. */
   void send(Port from, Port to, int bytes, Runnable arrived) {
     messages++;
     long delayNanos = occupy(from, to, bytes + HEADER_BYTES);
-    traceHash = (traceHash ^ (nowNanos + delayNanos)) * 0x100000001b3L;
+    traceHash = (traceHash ^ (now() + delayNanos)) * 0x100000001b3L;
     after(delayNanos, arrived);
   }
 
   /** Reserves both ports, and returns the time until the last byte arrives. */
   private long occupy(Port from, Port to, int bytes) {
-    from.uplinkFreeNanos = Math.max(nowNanos, from.uplinkFreeNanos) + from.nanosFor(bytes);
-    to.downlinkFreeNanos = Math.max(nowNanos, to.downlinkFreeNanos) + to.nanosFor(bytes);
-    return Math.max(from.uplinkFreeNanos, to.downlinkFreeNanos) + LATENCY_NANOS - nowNanos;
+    from.uplinkFreeNanos = Math.max(now(), from.uplinkFreeNanos) + from.nanosFor(bytes);
+    to.downlinkFreeNanos = Math.max(now(), to.downlinkFreeNanos) + to.nanosFor(bytes);
+    return Math.max(from.uplinkFreeNanos, to.downlinkFreeNanos) + LATENCY_NANOS - now();
   }
 
   /** A node's full-duplex attachment to the network. */
@@ -137,7 +114,7 @@ final class LinkModel {
         long fullForNanos =
             stream.to.downlinkFreeNanos
                 - BUFFERED_CHUNKS * stream.to.nanosFor(frame.chunkBytes)
-                - nowNanos;
+                - now();
         if (fullForNanos > 0) {
           waitNanos = Math.min(waitNanos, fullForNanos);
           sending.add(stream);
@@ -150,7 +127,7 @@ final class LinkModel {
         waiting = false;
         next =
             after(
-                uplinkFreeNanos - nowNanos,
+                uplinkFreeNanos - now(),
                 () -> {
                   written.run();
                   transmit();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** A simulated process that transfers blobs with the real {@link Swarms}, but stores no bytes. */
 final class ModelNode implements SwarmHost {
@@ -104,7 +105,7 @@ final class ModelNode implements SwarmHost {
         session.pieceStarted(piece).filter(blob::equals).isPresent(),
         "a piece arrives that was not requested");
     BitSet verified = copy(blob).verified;
-    run.measurements.add(
+    run.context.count(
         !valid
             ? BlobsWorkload.CORRUPT
             : verified.get(piece) ? BlobsWorkload.DUPLICATES : BlobsWorkload.PIECES,

@@ -236,8 +236,4 @@ public final class CachesDriver implements Driver {
   public Duration interval() {
     return INTERVAL;
   }
-
-  @Override
-  public void audit() { // A cache promises to keep nothing.
-  }
 }

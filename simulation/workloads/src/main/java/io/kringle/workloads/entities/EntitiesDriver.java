@@ -7,12 +7,12 @@ import io.kringle.sim.Figure;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.RingContext;
-import io.kringle.testkit.history.Linearizability;
 import io.kringle.testkit.history.Operation;
 import io.kringle.workloads.entities.JournalChecker.Sent;
 import io.kringle.workloads.entities.Journals.Command;
 import io.kringle.workloads.entities.Journals.Journal;
 import io.kringle.workloads.entities.Journals.Tail;
+import io.kringle.workloads.store.StoreChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +36,6 @@ public final class EntitiesDriver implements Driver {
   private static final int MAX_BURST = 3;
   private static final int MAX_AMOUNT = 1_000;
   private static final int MAX_DELAY_MILLIS = 20_000;
-  private static final int MAX_STEPS = 500_000;
 
   /** The share of a delay that passes even on the fastest clock. */
   private static final double DRIFT = 0.975;
@@ -197,12 +196,12 @@ public final class EntitiesDriver implements Driver {
     restores++;
   }
 
-  /** Reads through the store, so that only their alarms can wake the entities. */
   @Override
   public Duration interval() {
     return INTERVAL;
   }
 
+  /** Reads through the store, so that only their alarms can wake the entities. */
   @Override
   public void audit() {
     context.complete(this::unaudited);
@@ -220,7 +219,7 @@ public final class EntitiesDriver implements Driver {
     Optional<String> pending = checker.pending(audited);
     if (pending.isEmpty() && context.violation().isEmpty()) {
       checkTotal();
-      checkRegisters();
+      StoreChecker.contradiction(history).ifPresent(context::fail);
     }
     return pending;
   }
@@ -229,20 +228,6 @@ public final class EntitiesDriver implements Driver {
     long total = audited.values().stream().mapToLong(Journal::balance).sum();
     if (total != 0) {
       context.fail("the balances of the entities add up to %d instead of 0".formatted(total));
-    }
-  }
-
-  private void checkRegisters() {
-    Linearizability.Verdict verdict =
-        new Linearizability(MAX_STEPS, Linearizability.Counting.STEP_BY_STEP).check(history);
-    if (verdict instanceof Linearizability.Broken broken) {
-      List<Operation> left = new ArrayList<>(broken.operations());
-      left.removeAll(broken.reached());
-      context.fail(
-          "the entity '%s' is not linearizable: after %d operations, none of %s can come next"
-              .formatted(broken.key(), broken.reached().size(), left.stream().limit(3).toList()));
-    } else if (verdict instanceof Linearizability.Undecided undecided) {
-      context.fail("the history of the entity '%s' is not decided".formatted(undecided.key()));
     }
   }
 }

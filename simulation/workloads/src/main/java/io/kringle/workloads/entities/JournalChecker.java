@@ -2,6 +2,7 @@ package io.kringle.workloads.entities;
 
 import io.kringle.workloads.entities.Journals.Journal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,12 @@ final class JournalChecker {
       if (!isThere && command.acknowledgedNanos != NEVER) {
         return Optional.of("the acknowledged " + command + " is lost");
       }
+      if (isThere
+          && Collections.frequency(
+                  journals.getOrDefault(command.key, Journals.EMPTY).entries(), command.id)
+              > 1) {
+        return Optional.of(command + " took effect twice");
+      }
       if (isThere && command.isRejected) {
         return Optional.of("the rejected " + command + " took effect");
       }
@@ -80,7 +87,7 @@ final class JournalChecker {
       long entry = entries.get(i);
       Sent command = commands.get((int) Math.abs(entry) - 1);
       if (positions.getOrDefault(entry, i) != i) {
-        return Optional.of(entry > 0 ? command + " took effect twice" : sequel(command, "twice"));
+        return Optional.of(sequel(command, "twice"));
       }
       if (entry > 0 && lastOfBurst.merge(command.burst, entry, Math::max) > entry) {
         return Optional.of(command + " was overtaken by a later one of its node");

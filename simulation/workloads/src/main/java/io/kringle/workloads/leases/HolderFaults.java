@@ -1,13 +1,10 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.ring.Id;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
-import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /**
  * Injects a fault into a simulation: pauses a lease holder for part of the lease's time to live,
@@ -51,7 +48,6 @@ final class HolderFaults {
     busyUntil = now + heal.toNanos();
     Duration pause = context.random().between(ttl.dividedBy(4), ttl.multipliedBy(2).dividedBy(3));
     holder.pause(firstPause);
-    SimulatedNetwork network = context.simulation().network();
     context.after(
         start,
         () -> {
@@ -60,17 +56,8 @@ final class HolderFaults {
                   .formatted(holder, pause.toMillis()));
           holder.pause(pause);
         });
-    context.after(start.plus(CUT_DELAY), () -> forEachLink(holder, network::cut));
-    context.after(heal, () -> forEachLink(holder, network::join));
+    Duration cut = start.plus(CUT_DELAY);
+    context.after(cut, () -> context.fleet().cutOff(holder, heal.minus(cut)));
     return true;
-  }
-
-  private void forEachLink(SimulatedMachine holder, BiConsumer<Id, Id> action) {
-    for (SimulatedMachine other : context.fleet().all()) {
-      if (!other.equals(holder)) {
-        action.accept(holder.self().id(), other.self().id());
-        action.accept(other.self().id(), holder.self().id());
-      }
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.sim.Figure;
+import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class LeaseChecker {
   private long calls;
 
   /** A request that has not completed, and its true start time. */
-  private record Wait(long number, String name, long since) {}
+  private record Wait(long number, Application node, String name, long since) {}
 
   LeaseChecker(RingContext context) {
     this.context = context;
@@ -56,7 +57,7 @@ final class LeaseChecker {
 
   /** Sends a request, and checks the grant. The result is empty without one. */
   void acquire(LeaseRequest request, Consumer<Optional<Belief>> done) {
-    Wait wait = new Wait(calls++, request.name(), context.now());
+    Wait wait = new Wait(calls++, request.node(), request.name(), context.now());
     waits.add(wait);
     request.send(
         belief -> {
@@ -78,7 +79,9 @@ final class LeaseChecker {
         && waits.stream()
             .anyMatch(
                 other ->
-                    other.name().equals(name) && wait.since() - other.since() > IN_LINE_NANOS)) {
+                    other.name().equals(name)
+                        && other.node().isRunning()
+                        && wait.since() - other.since() > IN_LINE_NANOS)) {
       context.fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
     }
   }

@@ -161,11 +161,6 @@ public final class LeasesDriver implements Driver {
   }
 
   @Override
-  public void ringDestroyed(long backupNanos) {
-    // The tokens of the restored ring must exceed all earlier ones.
-  }
-
-  @Override
   public void audit() {
     if (!context.isLight()) {
       orphans.measure();

@@ -5,7 +5,6 @@ import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -15,9 +14,9 @@ import java.util.stream.IntStream;
  * Checks in a simulation that the lease of a dead holder is granted to another client in time.
  *
  * <p>The limit is the time to live plus {@link #GRACE}, counted from when the ring has healed and
- * these leases can be read. Half of the holders fall silent when the faults end, and half at that
- * moment. Nodes then join, so that leaders keep changing. The leases are detached, so that a holder
- * can fall silent without its node.
+ * these leases can be read. Half of the leases are renewed by their nodes, which are killed before
+ * that moment. The others are detached, and their holders fall silent at that moment. Nodes then
+ * join, so that leaders keep changing.
  */
 final class ReclaimCheck {
   static final Duration TTL = Duration.ofSeconds(20);
@@ -30,7 +29,8 @@ final class ReclaimCheck {
   private final RingContext context;
   private final LeaseChecker checker;
   private final List<String> names;
-  private final Map<Belief, String> holders = new LinkedHashMap<>();
+  private final List<Belief> detached = new ArrayList<>();
+  private final List<Belief> attached = new ArrayList<>();
 
   /** The nodes of the attempts to acquire that have not completed. */
   private final List<Application> acquiring = new ArrayList<>();
@@ -41,32 +41,37 @@ final class ReclaimCheck {
     names = IntStream.range(0, 6).mapToObj(number -> naming.apply("orphan " + number)).toList();
   }
 
-  /** Lets random nodes acquire those leases that are free, until the faults end. */
+  /** Lets a random node acquire those leases that are free, until the faults end. */
   void begin() {
-    if (context.haveFaultsEnded()) {
-      holders.keySet().stream()
-          .filter(holder -> names.indexOf(holders.get(holder)) % 2 == 0)
-          .forEach(Belief::end);
-      return;
+    if (!context.haveFaultsEnded()) {
+      context.anyCaller().ifPresent(node -> names.forEach(name -> acquire(node, name)));
+      context.after(ACQUIRE_INTERVAL, this::begin);
     }
-    for (String name : names) {
-      context
-          .anyCaller()
-          .ifPresent(
-              node -> {
-                acquiring.add(node);
-                checker.acquire(
-                    new LeaseRequest(context, node, name, false, true, TTL, Duration.ZERO),
-                    granted -> {
-                      acquiring.remove(node);
-                      granted.ifPresent(holder -> holders.put(holder, name));
-                    });
-              });
-    }
-    context.after(ACQUIRE_INTERVAL, this::begin);
   }
 
-  /** Silences the remaining holders, and blocks until their leases have passed on. */
+  private void acquire(Application node, String name) {
+    boolean isDetached = names.indexOf(name) % 2 == 1;
+    acquiring.add(node);
+    checker.acquire(
+        new LeaseRequest(context, node, name, false, isDetached, TTL, Duration.ZERO),
+        granted -> {
+          acquiring.remove(node);
+          granted.ifPresent((isDetached ? detached : attached)::add);
+        });
+  }
+
+  private void killAttachedHolders() {
+    context.faultBegins(Duration.ZERO);
+    for (Belief holder : attached) {
+      if (holder.isValid()) {
+        holder.node.machine().kill();
+        holder.node.machine().startIfDown();
+      }
+    }
+    context.await(() -> context.fleet().disagreement().or(context.replicas()::disagreement));
+  }
+
+  /** Ends the holders, and blocks until their leases have passed on. */
   void measure() {
     context.await(
         () ->
@@ -74,12 +79,13 @@ final class ReclaimCheck {
                 .filter(Application::isRunning)
                 .findFirst()
                 .map(node -> "an attempt to acquire a lease has not completed on " + node));
+    killAttachedHolders();
     names.forEach(
         name ->
             context.insist("the read of " + name, node -> node.kringle().leases().status(name)));
     long healed = context.now();
     context.log("the lease holders are dead; measuring how soon their leases are granted again");
-    holders.keySet().forEach(Belief::end);
+    detached.forEach(Belief::end);
     Map<String, Long> grantedAt = new HashMap<>();
     // Two nodes wait, as a node may still restart to replace an outdated disk.
     for (Application node : context.random().some(context.fleet().callers(), 2)) {

@@ -36,10 +36,12 @@ final class BroadcastChecker {
     this.context = context;
   }
 
+  /** Listens on the event loop, because a stopping node counts but no longer starts handlers. */
   void listenAt(Application node) {
     var unused =
         node.kringle()
             .broadcasts()
+            .onLoop()
             .listen(
                 message -> {
                   if (node.isRunning() && !hearers(message.text()).add(node.machine().stack())) {

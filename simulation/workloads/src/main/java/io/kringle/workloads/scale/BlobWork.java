@@ -6,6 +6,7 @@ import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.SimulatedMachine;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,22 +18,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Puts new blobs, and gets those of any node. The catalog is real, but no bytes move. */
-final class BlobWork implements Work {
-  private static final Duration INTERVAL = Duration.ofSeconds(60);
+final class BlobWork extends Work {
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final Duration TRANSFER_TIME = Duration.ofMillis(200);
 
-  private final ScaleContext context;
   private final Map<String, Holder> holders = new HashMap<>();
   private final List<BlobId> acknowledged = new ArrayList<>();
 
   private record Holder(SimulatedMachine machine, MemoryEngine.Disk disk) {}
 
-  BlobWork(ScaleContext context) {
-    this.context = context;
+  BlobWork(ScaleFleet fleet) {
+    super(fleet, INTERVAL);
   }
 
   @Override
-  public void install(ScaleNode node) {
+  public void install(Application node) {
     MemoryEngine.Disk disk = new MemoryEngine.Disk();
     holders.put(node.kringle().id(), new Holder(node.machine(), disk));
     MemoryEngine.install(
@@ -46,25 +46,25 @@ final class BlobWork implements Work {
   }
 
   @Override
-  public void start(ScaleNode node) {
-    context.every(node, INTERVAL, () -> put(node, context.newName("blob-")));
-    context.every(
-        node, INTERVAL, () -> context.random().any(acknowledged).ifPresent(id -> get(node, id)));
+  public void act(Application node) {
+    if (context.random().chance(0.5)) {
+      put(node, newName("blob-"));
+    } else {
+      context.random().any(acknowledged).ifPresent(id -> get(node, id));
+    }
   }
 
-  private void put(ScaleNode node, String content) {
+  private void put(Application node, String content) {
     BlobId id = MemoryEngine.manifest(content).id();
-    context
-        .outcomes()
-        .follow(
-            operation(node, "blob put", id),
-            node.kringle().blobs().put(Path.of(content)),
-            stored -> acknowledged.add(id));
+    outcomes.follow(
+        operation(node, "blob put", id),
+        node.kringle().blobs().put(Path.of(content)),
+        stored -> acknowledged.add(id));
   }
 
   /** A blob that the ring does not know is lost, whatever has departed. */
-  private void get(ScaleNode node, BlobId id) {
-    context.untilSuccess(
+  private void get(Application node, BlobId id) {
+    untilSuccess(
         operation(node, "blob get", id),
         () ->
             node.kringle()
@@ -79,13 +79,13 @@ final class BlobWork implements Work {
                             : CompletableFuture.failedFuture(thrown)),
         isFound -> {
           if (!isFound) {
-            context.outcomes().lost("blob", id.hex() + " is unknown");
+            outcomes.lost("blob", id.hex() + " is unknown");
           }
         });
   }
 
   /** A blob needs its shard of the catalog, and its holders, which are the nodes near its id. */
-  private static MeasuredOperation operation(ScaleNode node, String name, BlobId id) {
+  private static MeasuredOperation operation(Application node, String name, BlobId id) {
     return MeasuredOperation.of(
         node,
         name,
@@ -95,6 +95,6 @@ final class BlobWork implements Work {
 
   @Override
   public void audit() {
-    acknowledged.forEach(id -> get(context.anyMember(), id));
+    acknowledged.forEach(id -> get(context.anyCaller().orElseThrow(), id));
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.workloads.scale;
 
+import io.kringle.sim.fleet.Application;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,10 +17,10 @@ import java.util.function.Predicate;
  */
 final class DeliveryChecker {
   private final String what;
-  private final Map<String, List<ScaleNode>> listeners = new HashMap<>();
+  private final Map<String, List<Application>> listeners = new HashMap<>();
 
   /** The receivers that each item has yet to reach. */
-  private final Map<String, Set<ScaleNode>> pending = new LinkedHashMap<>();
+  private final Map<String, Set<Application>> pending = new LinkedHashMap<>();
 
   private final Set<String> acknowledged = new HashSet<>();
 
@@ -27,7 +28,7 @@ final class DeliveryChecker {
     this.what = what;
   }
 
-  void listening(String channel, ScaleNode node) {
+  void listening(String channel, Application node) {
     listeners.computeIfAbsent(channel, first -> new ArrayList<>()).add(node);
   }
 
@@ -39,15 +40,15 @@ final class DeliveryChecker {
     acknowledged.add(item);
   }
 
-  void received(ScaleNode node, String item) {
-    Set<ScaleNode> receivers = pending.get(item);
+  void received(Application node, String item) {
+    Set<Application> receivers = pending.get(item);
     if (receivers != null && receivers.remove(node) && receivers.isEmpty()) {
       pending.remove(item);
     }
   }
 
   /** Stops expecting the items of which a receiver was told that it may have missed them. */
-  void waive(ScaleNode node, Predicate<String> items) {
+  void waive(Application node, Predicate<String> items) {
     pending.keySet().stream().filter(items).toList().forEach(item -> received(node, item));
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.workloads.scale;
 
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.Application;
 import java.util.List;
 
 /**
@@ -8,8 +9,8 @@ import java.util.List;
  *
  * @param needs the ids whose arcs serve the call
  */
-record MeasuredOperation(ScaleNode node, String name, List<Id> needs) {
-  static MeasuredOperation of(ScaleNode node, String name, Id... needs) {
+record MeasuredOperation(Application node, String name, List<Id> needs) {
+  static MeasuredOperation of(Application node, String name, Id... needs) {
     return new MeasuredOperation(node, name, List.of(needs));
   }
 }

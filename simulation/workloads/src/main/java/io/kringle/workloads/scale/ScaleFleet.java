@@ -1,181 +1,96 @@
 package io.kringle.workloads.scale;
 
-import io.kringle.Kringle;
-import io.kringle.codec.KryoCodec;
-import io.kringle.node.Schemas;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
-import io.kringle.sim.RunContext;
-import io.kringle.sim.WorldFilter;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import io.kringle.sim.fleet.Application;
-import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
-import io.kringle.testing.SimulatedRing;
-import io.kringle.testing.StackFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** Starts the nodes of the scalability simulation, and replaces some of them under load. */
-final class ScaleFleet implements Fleet.Listener {
+final class ScaleFleet {
   /** A ring grows by this share of its size in each second, so that large rings form quickly. */
   private static final double GROWTH = 0.05;
 
   private static final Duration MAX_JOIN_INTERVAL = Duration.ofMillis(200);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MAX_SETTLING = Duration.ofMinutes(5);
-  private static final Duration MAX_PREPARATION = Duration.ofMinutes(30);
-
-  /** The nodes begin one after the other, within this time. */
-  private static final Duration STAGGER = Duration.ofSeconds(10);
-
   private static final int MAX_CANDIDATES = 20;
 
-  private final ScalePlan plan;
-  private final ScaleContext context;
-  private final List<Work> work;
-  private final List<ScaleNode> nodes = new ArrayList<>();
-  private final Fleet fleet;
-  private final SimulatedRing<Kringle> ring;
+  final ScalePlan plan;
+  final RingContext context;
+  final Outcomes outcomes;
 
-  /** The slot of the node that is being created. */
-  private int nextSlot;
+  /** The slot of each machine, by its number. A node that replaces another one takes its slot. */
+  private final List<Integer> slots = new ArrayList<>(List.of(0));
 
-  private boolean isWorking;
-  private int replaced;
-
-  /** Starts the first node. */
-  ScaleFleet(ScalePlan plan, ScaleContext context, List<Work> work) {
+  ScaleFleet(ScalePlan plan, RingContext context) {
     this.plan = plan;
     this.context = context;
-    this.work = work;
-    fleet =
-        new Fleet(
-            new RunContext(context.simulation(), new KryoCodec(Schemas.all()), WorldFilter.NONE));
-    fleet.found(
-        SimulatedRing.builder().set("transport.max-connections", plan.maxConnections()),
-        StackFilter.NONE,
-        this);
-    ring = fleet.ring();
-    nodes.get(0).machine().disable();
-    context.joined(nodes.get(0));
+    outcomes = new Outcomes(context::now);
   }
 
-  @Override
-  public void created(Application process) {
-    ScaleNode node = new ScaleNode(process, nextSlot);
-    nodes.add(node);
-    work.forEach(each -> each.install(node));
-  }
-
-  SimulatedRing<Kringle> ring() {
-    return ring;
+  int slot(Application node) {
+    return slots.get(node.machine().number());
   }
 
   int replaced() {
-    return replaced;
+    return slots.size() - plan.nodes();
   }
 
-  /** Starts the other nodes, and waits until each leads a fully replicated arc. */
-  void form(LongConsumer progress) {
+  /** Starts the nodes besides the founder, and blocks until each leads a fully replicated arc. */
+  void form() {
     for (int slot = 1; slot < plan.nodes(); slot++) {
       add(slot);
-      ring.run(
+      context.sleep(
           Duration.ofNanos(Math.min(MAX_JOIN_INTERVAL.toNanos(), (long) (1e9 / (GROWTH * slot)))));
-      progress.accept(context.members().size());
     }
-    Duration deadline = ring.now().plus(MAX_SETTLING);
-    while (unsettled() > 0) {
-      if (ring.now().compareTo(deadline) > 0) {
-        throw new IllegalStateException(
-            unsettled()
-                + " nodes have not joined, or lead no healthy arc "
-                + context.outcomes().examples());
-      }
-      ring.run(POLL_INTERVAL);
-    }
-    progress.accept(plan.nodes());
+    context.await(
+        MAX_SETTLING,
+        () ->
+            context.fleet().all().stream()
+                .filter(machine -> !isSettled(machine))
+                .findFirst()
+                .map(
+                    machine ->
+                        machine
+                            + " has not joined, or leads no healthy arc "
+                            + outcomes.examples()));
   }
 
-  private long unsettled() {
-    return plan.nodes() - context.members().stream().filter(this::isSettled).count();
-  }
-
-  private boolean isSettled(ScaleNode node) {
-    List<ArcStatus> led =
-        arcs(node).stream().filter(arc -> arc.leader().equals(Optional.of(node.id()))).toList();
+  private static boolean isSettled(SimulatedMachine machine) {
+    if (!machine.hasJoined()) {
+      return false;
+    }
+    Optional<Id> self = Optional.of(machine.self().id());
+    List<ArcStatus> led = machine.arcs().stream().filter(arc -> arc.leader().equals(self)).toList();
     return !led.isEmpty()
         && led.stream().allMatch(arc -> arc.health().state() == ArcHealth.State.OK);
   }
 
-  private List<ArcStatus> arcs(ScaleNode node) {
-    return node.machine().arcs();
-  }
-
   private void add(int slot) {
-    nextSlot = slot;
-    SimulatedMachine machine = fleet.add(false);
-    // A new process would be a second node in the slot.
+    slots.add(slot);
+    SimulatedMachine machine = context.fleet().add(false);
+    // A restart would hide that the process has ended.
     machine.disable();
-    ScaleNode node = nodes.get(machine.number());
-    context
-        .outcomes()
-        .follow(
-            MeasuredOperation.of(node, "join", node.id()),
-            ring.joined(node.machine().number()),
-            kringle -> {
-              context.joined(node);
-              if (isWorking) {
-                work.forEach(each -> each.prepare(node));
-                start(node);
-              }
-            });
+    outcomes.follow(
+        MeasuredOperation.of(machine.running().orElseThrow(), "join", machine.self().id()),
+        context.fleet().ring().joined(machine.number()),
+        joined -> {});
   }
 
-  /** Prepares the work of all nodes, and reports the virtual seconds that have passed. */
-  void prepareWork(LongConsumer progress) {
-    Duration began = ring.now();
-    staggered(node -> work.forEach(each -> each.prepare(node)));
-    ring.run(STAGGER);
-    while (!isPrepared()) {
-      Duration passed = ring.now().minus(began);
-      if (passed.compareTo(MAX_PREPARATION) > 0) {
-        throw new IllegalStateException("some watches have not caught up after " + passed);
-      }
-      progress.accept(passed.toSeconds());
-      ring.run(POLL_INTERVAL);
-    }
-  }
-
-  boolean isPrepared() {
-    return work.stream().allMatch(Work::isPrepared);
-  }
-
-  private void staggered(Consumer<ScaleNode> task) {
-    for (ScaleNode node : context.members()) {
-      Duration delay = STAGGER.multipliedBy(node.slot()).dividedBy(plan.nodes());
-      context.simulation().at(delay, () -> task.accept(node));
-    }
-  }
-
-  /** Starts the work of all nodes, and the churn. */
-  void startWork() {
-    isWorking = true;
-    staggered(this::start);
+  /** Replaces nodes at regular intervals, from a random phase on, until the faults end. */
+  void startChurn() {
     if (plan.churn() > 0) {
-      double perMinute = plan.nodes() * plan.churn() / 100;
-      context.every(
-          Duration.ofNanos((long) (Duration.ofMinutes(1).toNanos() / perMinute)), this::replaceOne);
-    }
-  }
-
-  private void start(ScaleNode node) {
-    if (!node.hasDeparted()) {
-      work.forEach(each -> each.start(node));
+      double nanos = Duration.ofMinutes(1).toNanos() / (plan.nodes() * plan.churn() / 100);
+      context.after(
+          Duration.ofNanos((long) context.faultRandom().upTo(nanos)),
+          () -> context.every(Duration.ofNanos((long) nanos), this::replaceOne));
     }
   }
 
@@ -184,27 +99,28 @@ final class ScaleFleet implements Fleet.Listener {
    * for an operator, and would hide a loss of data behind an expected failure.
    */
   private void replaceOne() {
-    Stream.generate(context::anyMember)
-        .limit(MAX_CANDIDATES)
-        .filter(
-            node ->
-                arcs(node).stream()
-                    .map(ArcStatus::arc)
-                    .noneMatch(context.outcomes()::isUnderRepair))
+    Stream.generate(context::anyCaller)
+        .limit(context.haveFaultsEnded() ? 0 : MAX_CANDIDATES)
+        .flatMap(Optional::stream)
+        .filter(node -> arcs(node).stream().noneMatch(outcomes::isUnderRepair))
         .findFirst()
         .ifPresent(this::replace);
   }
 
-  private void replace(ScaleNode node) {
-    context.departed(node, arcs(node).stream().map(ArcStatus::arc).toList());
+  private static List<Arc> arcs(Application node) {
+    return node.machine().arcs().stream().map(ArcStatus::arc).toList();
+  }
 
-    switch (replaced++ % 3) {
+  private void replace(Application node) {
+    outcomes.departed(arcs(node));
+    context.fleet().retire(node.machine());
+    switch (replaced() % 3) {
       case 0 -> node.machine().vanish();
       case 1 -> node.machine().kill();
       default -> {
         var unused = node.kringle().leave();
       }
     }
-    add(node.slot());
+    add(slot(node));
   }
 }

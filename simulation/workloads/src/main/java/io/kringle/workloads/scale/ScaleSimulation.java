@@ -2,11 +2,17 @@ package io.kringle.workloads.scale;
 
 import io.kringle.replication.ArcStatus;
 import io.kringle.sim.Report;
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.Traffic;
 import io.kringle.testing.RingInspector;
+import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -22,14 +28,15 @@ public final class ScaleSimulation {
 
   private final ScalePlan plan;
   private final Simulation simulation;
-  private final ScaleContext context;
-  private final List<Work> work;
+  private final RingContext context;
+  private final Traffic drivers;
   private final ScaleFleet fleet;
   private final TrafficMeter traffic = new TrafficMeter();
   private final StateCensus state;
   private final LongSummaryStatistics connections = new LongSummaryStatistics();
   private final LongSummaryStatistics stored = new LongSummaryStatistics();
   private long startupMessages;
+  private Runnable reportProgress = () -> {};
 
   /**
    * Starts the first node.
@@ -40,15 +47,20 @@ public final class ScaleSimulation {
     this.plan = plan;
     // Messages are immutable, and the other simulations test their serialization.
     simulation = new Simulation(plan.seed(), message -> message);
-    context = new ScaleContext(simulation);
-    work = plan.work().stream().map(kind -> kind.create(context)).toList();
-    fleet = new ScaleFleet(plan, context, work);
-    state = new StateCensus(roots(context.members().get(0)));
+    context = RingContext.on(simulation);
+    fleet = new ScaleFleet(plan, context);
+    drivers =
+        new Traffic(context, plan.work().stream().<Driver>map(kind -> kind.create(fleet)).toList());
+    drivers.begin(
+        SimulatedRing.builder().set("transport.max-connections", plan.maxConnections()),
+        Optional.empty());
+    state = new StateCensus(roots(context.fleet().joined().get(0)));
+    context.every(STEP, () -> reportProgress.run());
   }
 
   /** Forms the ring, and reports the number of its members. */
   public void form(LongConsumer progress) {
-    checked(() -> fleet.form(progress));
+    phase(seconds -> progress.accept(context.fleet().joined().size()), fleet::form);
   }
 
   /**
@@ -57,7 +69,7 @@ public final class ScaleSimulation {
    */
   public void prepare(LongConsumer progress) {
     long before = simulation.messages();
-    checked(() -> fleet.prepareWork(progress));
+    phase(progress, () -> drivers.drivers().forEach(Driver::prepare));
     startupMessages = simulation.messages() - before;
   }
 
@@ -70,35 +82,28 @@ public final class ScaleSimulation {
    * Lets the nodes work, measures their costs, and reports the virtual seconds that have passed.
    */
   public void work(LongConsumer progress) {
-    checked(
+    phase(
+        progress,
         () -> {
-          long began = simulation.now();
-          Runnable report =
-              () -> progress.accept(Duration.ofNanos(simulation.now() - began).toSeconds());
-          fleet.startWork();
-          run(WARM_UP, report);
+          drivers.startApplications();
+          fleet.startChurn();
+          context.sleep(WARM_UP);
           simulation.watch(traffic);
-          run(plan.duration(), report);
+          context.sleep(plan.duration());
           simulation.watch((now, from, to, message) -> {});
-          context.members().forEach(this::measureState);
-          context.stopWork();
+          context.fleet().joined().forEach(this::measureState);
+          context.faultsEnd();
+          drivers.calmDown();
         });
   }
 
-  private void run(Duration duration, Runnable afterStep) {
-    for (Duration left = duration; left.compareTo(Duration.ZERO) > 0; left = left.minus(STEP)) {
-      fleet.ring().run(left.compareTo(STEP) < 0 ? left : STEP);
-      afterStep.run();
-    }
-  }
-
-  private List<Object> roots(ScaleNode node) {
+  private static List<Object> roots(Application node) {
     return List.of(node.machine().stack(), node.kringle());
   }
 
-  private void measureState(ScaleNode node) {
-    state.count(node.id(), roots(node));
-    connections.accept(RingInspector.connections(fleet.ring(), node.machine().number()));
+  private void measureState(Application node) {
+    state.count(node.machine().self().id(), roots(node));
+    connections.accept(RingInspector.connections(context.fleet().ring(), node.machine().number()));
     stored.accept(node.machine().arcs().stream().mapToLong(ArcStatus::records).sum());
   }
 
@@ -106,30 +111,25 @@ public final class ScaleSimulation {
    * Lets the ring repair itself, reads back all data, and reports the virtual seconds that pass.
    */
   public void audit(LongConsumer progress) {
-    checked(
+    phase(
+        progress,
         () -> {
-          long began = simulation.now();
-          Runnable report =
-              () -> progress.accept(Duration.ofNanos(simulation.now() - began).toSeconds());
-          run(Outcomes.REPAIR_TIME, report);
-          work.forEach(Work::audit);
-          long deadline = simulation.now() + MAX_CALL.toNanos();
-          while ((context.outcomes().hasOpenCalls() || !fleet.isPrepared())
-              && simulation.now() < deadline) {
-            run(STEP, report);
-          }
-          context.outcomes().close();
-          work.forEach(Work::check);
-          fleet.ring().close();
+          context.sleep(Outcomes.REPAIR_TIME);
+          drivers.audit();
+          var unused = context.runUntil(() -> !fleet.outcomes.hasOpenCalls(), MAX_CALL);
+          fleet.outcomes.close();
+          drivers.drivers().forEach(Driver::checkHistory);
+          context.fleet().close();
         });
   }
 
-  /** The simulated ring reports a fault of a node as a failed test. */
-  private static void checked(Runnable phase) {
-    try {
-      phase.run();
-    } catch (AssertionError broken) {
-      throw new IllegalStateException(broken.getMessage(), broken);
+  private void phase(LongConsumer seconds, Runnable steps) {
+    long began = context.now();
+    reportProgress = () -> seconds.accept(Duration.ofNanos(context.now() - began).toSeconds());
+    context.check(() -> context.attempt(steps));
+    reportProgress.run();
+    if (context.violation().isPresent()) {
+      throw new IllegalStateException(context.violation().get());
     }
   }
 
@@ -145,7 +145,7 @@ public final class ScaleSimulation {
             "startup_messages",
             startupMessages / size,
             "sent per node until all watches were current");
-    context.outcomes().describe(report);
+    fleet.outcomes.describe(report);
     CostBreakdown messages = traffic.messages();
     CostBreakdown bytes = traffic.bytes();
     CostBreakdown entries = state.entries();
@@ -178,7 +178,7 @@ public final class ScaleSimulation {
         .wallTime()
         .peakHeap()
         .traceHash(simulation.traceHash());
-    return context.outcomes().examples();
+    return fleet.outcomes.examples();
   }
 
   private static Report costs(

@@ -2,6 +2,7 @@ package io.kringle.workloads.scale;
 
 import io.kringle.KringleQueue;
 import io.kringle.ring.Id;
+import io.kringle.sim.fleet.Application;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,37 +10,39 @@ import java.util.List;
 import java.util.Set;
 
 /** Runs tasks in a simulation, with a queue per few nodes. Each acknowledged task must run. */
-final class TaskWork implements Work {
+final class TaskWork extends Work {
   private static final Duration INTERVAL = Duration.ofSeconds(20);
   private static final int CONCURRENCY = 4;
 
-  private final ScaleContext context;
   private final List<String> acknowledged = new ArrayList<>();
   private final Set<String> done = new HashSet<>();
 
-  TaskWork(ScaleContext context) {
-    this.context = context;
+  TaskWork(ScaleFleet fleet) {
+    super(fleet, INTERVAL);
+  }
+
+  private KringleQueue<String> queue(Application node) {
+    return node.kringle().tasks().queue(team(node), String.class);
   }
 
   @Override
-  public void start(ScaleNode node) {
-    KringleQueue<String> queue = node.kringle().tasks().queue(node.team(), String.class);
-    var unused = queue.work((task, run) -> done.add(task), CONCURRENCY);
-    MeasuredOperation enqueue =
-        MeasuredOperation.of(node, "enqueue", Id.ofKey("queue/0/" + node.team()));
-    context.every(
-        node,
-        INTERVAL,
-        () -> {
-          String task = context.newName(node.team() + "/");
-          context.outcomes().follow(enqueue, queue.enqueue(task), added -> acknowledged.add(task));
-        });
+  public void start(Application node) {
+    staggered(node, () -> queue(node).work((task, run) -> done.add(task), CONCURRENCY));
   }
 
   @Override
-  public void check() {
+  public void act(Application node) {
+    String task = newName(team(node) + "/");
+    outcomes.follow(
+        MeasuredOperation.of(node, "enqueue", Id.ofKey("queue/0/" + team(node))),
+        queue(node).enqueue(task),
+        added -> acknowledged.add(task));
+  }
+
+  @Override
+  public void checkHistory() {
     acknowledged.stream()
         .filter(task -> !done.contains(task))
-        .forEach(task -> context.outcomes().lost("task", task + " has not run"));
+        .forEach(task -> outcomes.lost("task", task + " has not run"));
   }
 }

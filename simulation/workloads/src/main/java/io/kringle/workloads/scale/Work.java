@@ -1,27 +1,65 @@
 package io.kringle.workloads.scale;
 
+import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Driver;
+import io.kringle.sim.fleet.RingContext;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
 /**
- * Generates the load of one feature on every node of the scalability simulation. What a node does
- * must not depend on the ring's size.
+ * A driver that measures the cost of a feature in a large ring. Unlike the drivers that look for
+ * races on a few keys, it gives each node the same work, whatever the size of the ring.
  */
-interface Work {
-  /** Equips a node before it joins the ring. */
-  default void install(ScaleNode node) {}
+abstract class Work implements Driver {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration STAGGER = Duration.ofSeconds(10);
 
-  /** Begins what a node does only once, and what costs more in a larger ring. */
-  default void prepare(ScaleNode node) {}
+  /** The nodes of a team share a prefix, a topic, a queue and a lock. */
+  private static final int TEAM_SIZE = 10;
 
-  /** Returns whether all nodes have finished what they began in {@link #prepare}. */
-  default boolean isPrepared() {
-    return true;
+  final RingContext context;
+  final Outcomes outcomes;
+  private final ScaleFleet fleet;
+  private final Duration intervalOfNode;
+  private long names;
+
+  Work(ScaleFleet fleet, Duration intervalOfNode) {
+    this.fleet = fleet;
+    this.intervalOfNode = intervalOfNode;
+    context = fleet.context;
+    outcomes = fleet.outcomes;
   }
 
-  /** Starts the work of a node that has joined the ring. */
-  void start(ScaleNode node);
+  @Override
+  public final Duration interval() {
+    return intervalOfNode.dividedBy(fleet.plan.nodes());
+  }
 
-  /** Starts to read back all acknowledged data, after the work has ended. */
-  default void audit() {}
+  final String team(Application node) {
+    return "team-" + fleet.slot(node) / TEAM_SIZE;
+  }
 
-  /** Reports as lost what was acknowledged and has not been found, after the audit. */
-  default void check() {}
+  /** Returns a name that this driver has not used. */
+  final String newName(String prefix) {
+    return prefix + ++names;
+  }
+
+  /** Runs a task that all nodes begin with, on one after the other. */
+  final void staggered(Application node, Runnable task) {
+    node.after(STAGGER.multipliedBy(fleet.slot(node)).dividedBy(fleet.plan.nodes()), task);
+  }
+
+  /** Repeats an operation until it succeeds or its node departs. Every failure counts. */
+  final <T> void untilSuccess(
+      MeasuredOperation operation, Supplier<CompletionStage<T>> attempt, Consumer<T> next) {
+    if (!operation.node().hasDeparted()) {
+      outcomes.follow(
+          operation,
+          attempt.get(),
+          next,
+          () -> context.after(RETRY_DELAY, () -> untilSuccess(operation, attempt, next)));
+    }
+  }
 }

@@ -21,16 +21,16 @@ public enum WorkKind {
   /** Calls and handles a service. */
   CALLS;
 
-  Work create(ScaleContext context) {
+  Work create(ScaleFleet fleet) {
     return switch (this) {
-      case RECORDS -> new RecordWork(context);
-      case WATCH -> new WatchWork(context);
-      case TOPICS -> new TopicWork(context);
-      case TASKS -> new TaskWork(context);
-      case LEASES -> new LeaseWork(context);
-      case BLOBS -> new BlobWork(context);
-      case CACHE -> new CacheWork(context);
-      case CALLS -> new CallWork(context);
+      case RECORDS -> new RecordWork(fleet);
+      case WATCH -> new WatchWork(fleet);
+      case TOPICS -> new TopicWork(fleet);
+      case TASKS -> new TaskWork(fleet);
+      case LEASES -> new LeaseWork(fleet);
+      case BLOBS -> new BlobWork(fleet);
+      case CACHE -> new CacheWork(fleet);
+      case CALLS -> new CallWork(fleet);
     };
   }
 

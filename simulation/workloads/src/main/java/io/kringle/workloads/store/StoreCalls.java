@@ -9,6 +9,7 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
 import io.kringle.sim.fleet.Application;
+import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Always;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
@@ -32,14 +33,13 @@ import io.kringle.workloads.store.StoreHistory.Answer;
 import io.kringle.workloads.store.StoreHistory.Observation;
 import io.kringle.workloads.store.StoreHistory.Request;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Issues and records the single-key operations of one simulated client. Each written value is
@@ -174,7 +174,7 @@ final class StoreCalls {
         new Increment(delta),
         Optional.empty(),
         store(at).increment(key, delta),
-        sum -> new Incremented(0, sum));
+        sum -> history.incremented(key, sum));
   }
 
   Request increment(Application at, String key, long delta, Duration timeToLive) {
@@ -184,7 +184,7 @@ final class StoreCalls {
         new Increment(delta, Optional.of(newValue())),
         Optional.of(timeToLive),
         store(at).increment(key, delta, timeToLive),
-        sum -> new Incremented(0, sum));
+        sum -> history.incremented(key, sum));
   }
 
   Request setExpiry(Application at, String key, Optional<Duration> timeToLive) {
@@ -254,49 +254,67 @@ final class StoreCalls {
   }
 
   private void inspect(Application at, String key) {
-    read(
-        at,
-        key,
-        new Get(),
-        store(at).update(key, current -> Update.none()).thenApply(UpdateResult::entry),
-        this::remember);
+    List<Observation> inputs = new ArrayList<>();
+    history
+        .begin(client, at, inputs)
+        .follow(
+            store(at)
+                .updateText(
+                    key,
+                    current -> {
+                      inputs.add(input(key, current));
+                      return Update.none();
+                    }),
+            result -> Answer.OK,
+            result -> with(inputs, new Observation(key, new Get(), remember(result.entry()))),
+            failure -> with(inputs, new Observation(key, new Get(), new Failed())));
+  }
+
+  private static Observation input(String key, Optional<String> value) {
+    return new Observation(
+        key, new Get(), value.<Outcome>map(Operation.Found::new).orElse(new Nothing()));
+  }
+
+  private static List<Observation> with(List<Observation> inputs, Observation last) {
+    return Stream.concat(inputs.stream(), Stream.of(last)).toList();
   }
 
   /**
-   * Records an update as a read of its function's last input, and a write on the condition that the
-   * key still has that value. The API shows no version of the input, but a present value has the
-   * one before that of the result.
+   * Records an update as a read of each input of its function, and a write on the condition that
+   * the key still has the last one. The API shows no version of an input, but a present value has
+   * the one before that of the result.
    */
   private Request update(Application at, String key, Runnable then) {
     Optional<String> value = Optional.of(newValue());
-    Deque<Optional<String>> inputs = new ArrayDeque<>();
+    List<Observation> inputs = new ArrayList<>();
     KringleFuture<UpdateResult<StoreEntry>> call =
         store(at)
             .updateText(
                 key,
                 current -> {
-                  inputs.add(current);
+                  inputs.add(input(key, current));
                   return Update.set(value.orElseThrow()).withoutExpiry();
                 });
-    Function<Outcome, List<Observation>> unconditional =
-        outcome -> List.of(new Observation(key, new Write(value, new Always()), outcome));
-    Function<UpdateResult<StoreEntry>, List<Observation>> conditional =
+    Write blind = new Write(value, new Always());
+    Function<UpdateResult<StoreEntry>, List<Observation>> written =
         result -> {
           long version = remember(result.entry()).version();
-          return inputs.getLast().isEmpty()
-              ? List.of(
-                  new Observation(key, new Write(value, new IfAbsent()), new Written(version)))
-              : List.of(
-                  new Observation(key, new Get(), new Read(version - 1, inputs.getLast())),
-                  new Observation(
-                      key, new Write(value, new IfVersion(version - 1)), new Written(version)));
+          Condition condition = new IfAbsent();
+          if (inputs.get(inputs.size() - 1).outcome() instanceof Operation.Found last) {
+            condition = new IfVersion(version - 1);
+            inputs.set(
+                inputs.size() - 1,
+                new Observation(key, new Get(), new Read(version - 1, Optional.of(last.value()))));
+          }
+          return with(
+              inputs, new Observation(key, new Write(value, condition), new Written(version)));
         };
     return history
-        .begin(client, at, unconditional.apply(new Unknown()))
+        .begin(client, at, List.of(new Observation(key, blind, new Unknown())))
         .follow(
             call.whenComplete((result, failure) -> then.run()),
             result -> Answer.OK,
-            conditional,
-            unconditional);
+            written,
+            failure -> with(inputs, new Observation(key, blind, failure)));
   }
 }

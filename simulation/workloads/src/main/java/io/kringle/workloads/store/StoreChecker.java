@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks the recorded operations of a simulation for linearizability and lost writes. */
-final class StoreChecker {
+public final class StoreChecker {
   private static final int MAX_STEPS = 500_000;
 
   private StoreChecker() {}
 
   /** Describes why no correct store could produce the history, or returns empty. */
-  static Optional<String> contradiction(List<Operation> history) {
+  public static Optional<String> contradiction(List<Operation> history) {
     return ObservedValues.contradiction(history).or(() -> unordered(history));
   }
 

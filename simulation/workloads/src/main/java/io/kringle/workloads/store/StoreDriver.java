@@ -1,5 +1,9 @@
 package io.kringle.workloads.store;
 
+import io.kringle.common.Result;
+import io.kringle.replication.Records;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.sim.WriteInterceptor;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.RingContext;
@@ -49,7 +53,7 @@ public final class StoreDriver implements Driver {
       List.of(Duration.ofMillis(25), Duration.ofMillis(150), Duration.ofMillis(150));
 
   private static final Duration KEEP_INTERVAL = Duration.ofMillis(1_500);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final RingContext context;
   private final KeptRecords kept;
@@ -65,6 +69,24 @@ public final class StoreDriver implements Driver {
     shared = new SharedKeys(context, "0/");
     interval =
         context.random().pick(RESTS).dividedBy(config.get(CLIENTS) + config.get(COUNTING_CLIENTS));
+  }
+
+  /** The API returns only the sum of an increment, but the history needs its version too. */
+  @Override
+  public Records observe(Records records) {
+    WriteInterceptor observer =
+        (write, timeout, done) ->
+            records.write(
+                write,
+                timeout,
+                result -> {
+                  if (result instanceof Result.Ok<WriteOutcome> ok
+                      && ok.value() instanceof WriteOutcome.Incremented sum) {
+                    shared.history.committed(write.key(), sum.value(), sum.version());
+                  }
+                  done.accept(result);
+                });
+    return observer.around(records);
   }
 
   @Override

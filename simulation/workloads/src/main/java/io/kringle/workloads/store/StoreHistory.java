@@ -10,8 +10,10 @@ import io.kringle.testkit.history.Operation.Invocation;
 import io.kringle.testkit.history.Operation.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -58,6 +60,13 @@ final class StoreHistory {
   private final RingContext context;
   private final List<Operation> operations = new ArrayList<>();
   private final Set<Request> open = new LinkedHashSet<>();
+
+  /**
+   * The version of the latest increment with each sum. Its client gets the sum in the same step.
+   */
+  private final Map<Sum, Long> versions = new HashMap<>();
+
+  private record Sum(String key, long value) {}
 
   StoreHistory(RingContext context) {
     this.context = context;
@@ -170,6 +179,19 @@ final class StoreHistory {
       case NOT_A_NUMBER, OVERFLOW -> new Operation.Conflict();
       default -> new Operation.Failed();
     };
+  }
+
+  void committed(String key, long sum, long version) {
+    versions.put(new Sum(key, sum), version);
+  }
+
+  /** Returns the outcome of the increment that has returned a sum. */
+  Outcome incremented(String key, long sum) {
+    Long version = versions.get(new Sum(key, sum));
+    if (version == null) {
+      context.fail("an increment of '%s' returned %d, which no write did".formatted(key, sum));
+    }
+    return new Operation.Incremented(version == null ? 0 : version, sum);
   }
 
   /** Opens a request. {@code ifUnanswered} is recorded if its node dies. */

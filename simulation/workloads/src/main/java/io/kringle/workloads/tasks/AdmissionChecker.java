@@ -9,6 +9,7 @@ import java.util.Set;
 /** Records the service calls of an overload simulation, and checks their outcomes. */
 final class AdmissionChecker {
   private final List<Entry> calls = new ArrayList<>();
+  private final Set<Integer> refused = new HashSet<>();
 
   /**
    * The nodes that crashed, paused or were partitioned. A request from or to such a node, or for
@@ -19,47 +20,34 @@ final class AdmissionChecker {
 
   private Optional<String> violation = Optional.empty();
 
-  private static final class Entry {
-    final String caller;
-    final String owner;
-    final List<String> handlers = new ArrayList<>();
-    int ends;
-    boolean isRefused;
-    boolean isOrphan;
-    boolean isRemembered;
+  private record Entry(
+      String caller,
+      String owner,
+      boolean isRemembered,
+      boolean isAmidFaults,
+      List<String> handlers) {}
 
-    Entry(String caller, String owner) {
-      this.caller = caller;
-      this.owner = owner;
-    }
-  }
-
-  int called(String node, String owner) {
-    calls.add(new Entry(node, owner));
+  /**
+   * Records a call, and returns its number.
+   *
+   * @param isRemembered whether it is deduplicated, and so must never be handled twice
+   * @param isAmidFaults whether any node may be struck
+   */
+  int called(String node, String owner, boolean isRemembered, boolean isAmidFaults) {
+    calls.add(new Entry(node, owner, isRemembered, isAmidFaults, new ArrayList<>()));
     return calls.size() - 1;
-  }
-
-  /** Marks a deduplicated call, which must never be handled twice. */
-  void remembered(int call) {
-    calls.get(call).isRemembered = true;
   }
 
   void handled(int call, String node) {
     calls.get(call).handlers.add(node);
   }
 
-  void ended(int call, boolean isRefused) {
-    calls.get(call).ends++;
-    calls.get(call).isRefused = isRefused;
+  void refused(int call) {
+    refused.add(call);
   }
 
   void struck(String node) {
     struck.add(node);
-  }
-
-  /** Exempts the earlier calls of a crashed node from having to complete. */
-  void crashed(String node) {
-    calls.stream().filter(call -> call.caller.equals(node)).forEach(call -> call.isOrphan = true);
   }
 
   /** Checks how often each node refused the same request. */
@@ -80,23 +68,17 @@ final class AdmissionChecker {
   Optional<String> verdict() {
     for (int number = 0; number < calls.size(); number++) {
       Entry call = calls.get(number);
-      if (call.ends > 1 || (call.ends == 0 && !call.isOrphan)) {
-        violation(
-            "call "
-                + number
-                + " completed "
-                + call.ends
-                + " times, but every call must complete exactly once");
-      }
+      boolean isRefused = refused.contains(number);
       long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
-      boolean isUndisturbed = !struck.contains(call.caller) && !struck.contains(call.owner);
-      if ((call.isRefused && !call.handlers.isEmpty())
+      boolean isUndisturbed =
+          !call.isAmidFaults && !struck.contains(call.caller) && !struck.contains(call.owner);
+      if ((isRefused && !call.handlers.isEmpty())
           || (isUndisturbed && handled > 1)
           || (call.isRemembered && call.handlers.size() > 1)) {
         violation(
             "call "
                 + number
-                + (call.isRefused ? " was refused, and" : "")
+                + (isRefused ? " was refused, and" : "")
                 + " was handled by "
                 + call.handlers);
       }

@@ -43,9 +43,18 @@ final class RetryChecker {
   private record FailedAttempt(RuntimeException outcome, long at) {}
 
   static RetryPolicy drawPolicy(SeededRandom random) {
-    Duration initial = random.between(SOONEST, MAX_DELAY);
+    return drawPolicy(random, SOONEST, JITTERS);
+  }
+
+  /** Draws a policy that is slower than the default, because only early retries are noticed. */
+  static RetryPolicy drawSlowPolicy(SeededRandom random) {
+    return drawPolicy(random, MAX_DELAY.minusSeconds(1), JITTERS.subList(0, 2));
+  }
+
+  private static RetryPolicy drawPolicy(SeededRandom random, Duration min, List<Double> jitters) {
+    Duration initial = random.between(min, MAX_DELAY);
     Duration max = initial.plus(random.between(SOONEST, MAX_DELAY));
-    return new RetryPolicy(initial, random.pick(FACTORS), max, random.pick(JITTERS));
+    return new RetryPolicy(initial, random.pick(FACTORS), max, random.pick(jitters));
   }
 
   static RuntimeException drawFailure(SeededRandom random) {

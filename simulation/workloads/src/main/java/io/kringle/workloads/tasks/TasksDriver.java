@@ -40,23 +40,20 @@ public final class TasksDriver implements Driver {
 
   public static final Provider PROVIDER = new Provider(FIGURE, TasksDriver::new);
 
-  static final Run WITH_CALLS = Run.of(PROVIDER, CallsDriver.PROVIDER);
-
   public static final Workload WORKLOAD =
       new Workload(
           "services",
-          "Enqueue and run tasks under random faults, then overload a ring with calls. Check that"
+          "Enqueue and run tasks under random faults, and overload the ring with calls. Check that"
               + " each acknowledged task has one outcome, that no task starts too early or too"
               + " often or is enqueued twice, that retry policies and heartbeats are obeyed, and"
               + " that no node exceeds its capacity.",
           WorkloadOption.ofFaultyRing(TASKS),
           TaskChecker.FIGURES,
-          config ->
-              WITH_CALLS
-                  .run(config)
-                  .and(
-                      new AdmissionRun(config.seed(), config.faults(), AdmissionRun.CAPACITY)
-                          ::violation));
+          Run.of(
+                  PROVIDER,
+                  CallsDriver.PROVIDER,
+                  AdmissionDriver.declaring(AdmissionDriver.CAPACITY))
+              ::run);
 
   private static final String QUEUE = "mail";
   private static final String PARKED = "parked";
@@ -100,8 +97,14 @@ public final class TasksDriver implements Driver {
   private final List<Application> waiting = new ArrayList<>();
 
   private boolean isPrepared;
-  private int partitions = 1;
-  private QueueLimits limits = QueueLimits.NONE;
+
+  // Drawn before the run, so that a seed keeps them if a protocol's timing changes.
+  private final int partitions;
+  private final QueueLimits limits;
+  private final boolean hasPolicy;
+  private final boolean setsClocks;
+  private final boolean isFlooded;
+  private final boolean hasBacklog;
 
   private TasksDriver(RingContext context) {
     this.context = context;
@@ -110,6 +113,23 @@ public final class TasksDriver implements Driver {
     schedules = new ScheduleChecker(context, checker, QUEUE);
     effects = new IdempotencyChecker(context, "effects");
     workers = new TaskWorkers(context, checker, schedules, effects);
+    boolean isFull = !context.isLight();
+    partitions = isFull && random.chance(IS_PARTITIONED) ? random.between(2, MAX_PARTITIONS) : 1;
+    limits =
+        random.chance(HAS_LIMIT)
+            ? QueueLimits.NONE.withMaxRunning(random.between(2, MAX_LIMIT))
+            : QueueLimits.NONE;
+    hasPolicy = !context.hasOperator() && random.chance(HAS_POLICY);
+    if (hasPolicy) {
+      checker.retries.queuePolicy = RetryChecker.drawSlowPolicy(random);
+    }
+    isFlooded = isFull && random.chance(IS_FLOODED);
+    hasBacklog = isFull && random.chance(HAS_BACKLOG);
+    setsClocks =
+        !context.hasOperator() && !context.isUndisturbed() && random.chance(CLOCKS_ARE_SET);
+    context.log(
+        "tasks: %d partitions, %s, queue policy %b, flood %b, backlog %b"
+            .formatted(partitions, limits, hasPolicy, isFlooded, hasBacklog));
   }
 
   private static KringleQueue<String> queue(Application node, String name) {
@@ -146,23 +166,20 @@ public final class TasksDriver implements Driver {
     if (isPrepared) {
       return;
     }
-    if (!context.isLight() && random.chance(IS_PARTITIONED)) {
-      partitions = random.between(2, MAX_PARTITIONS);
+    if (partitions > 1) {
       context.insist("the creation of the queue", node -> queue(node, QUEUE).create(partitions));
     }
-    if (!context.hasOperator() && random.chance(HAS_POLICY)) {
-      checker.retries.queuePolicy = RetryChecker.drawPolicy(random);
+    if (hasPolicy) {
       context.insist(
           "the retry policy", node -> queue(node, QUEUE).retryPolicy(checker.retries.queuePolicy));
     }
-    if (random.chance(HAS_LIMIT)) {
-      limits = QueueLimits.NONE.withMaxRunning(random.between(2, MAX_LIMIT));
+    if (!limits.equals(QueueLimits.NONE)) {
       context.insist("the limit of the queue", node -> queue(node, QUEUE).limit(limits));
     }
     schedules.define();
     isPrepared = true;
     waiting.forEach(this::start);
-    if (!context.hasOperator() && !context.isUndisturbed() && random.chance(CLOCKS_ARE_SET)) {
+    if (setsClocks) {
       context.clocksAreSet();
       context.every(CLOCK_INTERVAL, this::setClocks);
     }
@@ -268,11 +285,11 @@ public final class TasksDriver implements Driver {
       context.fleet().joined().forEach(node -> workers.start(node, PARKED));
     }
     context.complete(this::unfinished);
-    if (!context.isLight() && random.chance(IS_FLOODED)) {
+    if (isFlooded) {
       context.awaitStableRing();
       new TenantFloodCheck(context).violation().ifPresent(context::fail);
     }
-    if (!context.isLight() && random.chance(HAS_BACKLOG)) {
+    if (hasBacklog) {
       context.awaitStableRing();
       new BacklogCheck(context).violation().ifPresent(context::fail);
     }

@@ -9,9 +9,11 @@ import io.kringle.workloads.store.StoreDriver;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("long")
 final class DiskAccidentsTest {
   @ParameterizedTest
   @EnumSource(names = {"FULL_DISKS", "SLOW_DISK"})
@@ -30,7 +32,10 @@ final class DiskAccidentsTest {
   }
 
   private static RunResult run(long seed) {
-    RunConfig config = RunConfig.of(seed, Set.of()).with(Procedures.COUNT, 1);
+    RunConfig config =
+        RunConfig.of(seed, Set.of())
+            .with(Procedures.COUNT, 1)
+            .with(Procedures.NODES, Operator.REPLICAS);
     return Run.withProcedures(List.of(StoreDriver.PROVIDER)).run(config);
   }
 }

@@ -13,9 +13,12 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.testkit.TestSize;
 import io.kringle.workloads.Workloads;
+import io.kringle.workloads.blobs.BlobsDriver;
+import io.kringle.workloads.store.StoreDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +35,8 @@ final class LifecycleWorkloadTest {
   private static RunConfig only(Procedure procedure, int round) {
     List<Procedure> all = List.of(Procedure.values());
     return RunConfig.of(all.indexOf(procedure) + (long) round * all.size(), FaultKind.parse("all"))
-        .with(Procedures.COUNT, 1);
+        .with(Procedures.COUNT, 1)
+        .with(Procedures.NODES, Operator.REPLICAS + round % 3);
   }
 
   @Test
@@ -45,6 +49,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
+  @Tag("long")
   void sameSeedReproducesRun() {
     RunResult first = workload.run(only(Procedure.RESTORE));
     RunResult second = workload.run(only(Procedure.RESTORE));
@@ -53,12 +58,23 @@ final class LifecycleWorkloadTest {
     assertThat(second.traceHash()).isEqualTo(first.traceHash());
   }
 
+  /** In small tests, the features other than blobs and the store take turns. */
+  private static List<Driver.Provider> drivers(Procedure procedure) {
+    List<Driver.Provider> all = Workloads.DRIVERS;
+    Driver.Provider turn = all.get(List.of(Procedure.values()).indexOf(procedure) % all.size());
+    return Stream.concat(
+            Stream.of(BlobsDriver.PROVIDER, StoreDriver.PROVIDER, turn),
+            all.stream().limit(TestSize.of(0, all.size())))
+        .distinct()
+        .toList();
+  }
+
   @ParameterizedTest
   @EnumSource
   @Tag("long")
   void noOperatorProcedureLosesData(Procedure procedure) {
     for (int round = 0; round < TestSize.of(1, 10); round++) {
-      RunResult result = workload.run(only(procedure, round));
+      RunResult result = Run.withProcedures(drivers(procedure)).run(only(procedure, round));
 
       assertThat(result.violation()).as("round %d", round).isEmpty();
       if (procedure == Procedure.REPLACE_DISKS) {
@@ -68,6 +84,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
+  @Tag("long")
   void detectsLossOfUnreplicatedData() {
     Driver.Provider careless = new Driver.Provider(Figure.total("files", "files"), SingleCopy::new);
 
@@ -96,15 +113,9 @@ final class LifecycleWorkloadTest {
     public void act(Application node) {}
 
     @Override
-    public void ringDestroyed(long backupNanos) {}
-
-    @Override
     public Duration interval() {
       return Duration.ofSeconds(1);
     }
-
-    @Override
-    public void audit() {}
 
     @Override
     public void check() {

@@ -19,24 +19,19 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.WriteInterceptor;
 import io.kringle.sim.run.Run;
-import io.kringle.sim.workload.RunConfig;
-import io.kringle.sim.workload.RunResult;
+import io.kringle.workloads.SeedSearch;
 import io.kringle.workloads.entities.EntitiesDriver;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the lifecycle simulation finds bugs that are planted in the writes of entities. */
+/** Checks that the simulation finds bugs that are planted in the writes of entities. */
 @Tag("long")
 final class PlantedEntityBugsTest {
   private static final Codec CODEC = new KryoCodec(Schemas.all());
@@ -86,25 +81,10 @@ final class PlantedEntityBugsTest {
     return write.with(write.condition(), Optional.of(edit));
   }
 
-  /** Runs the first seed that uses entities and a merge, which is the cheapest procedure. */
   private static Optional<String> violation(UnaryOperator<Write> bug) {
-    List<Procedure> procedures = List.of(Procedure.values());
-    return LongStream.iterate(procedures.indexOf(Procedure.MERGE), seed -> seed + procedures.size())
-        .limit(10)
-        .mapToObj(seed -> run(seed, bug))
-        .filter(result -> result.measurements().count(EntitiesDriver.PROVIDER.figure()) > 0)
-        .findFirst()
-        .orElseThrow()
+    return Run.of(EntitiesDriver.PROVIDER)
+        .run(SeedSearch.hectic(1, "", 3, 25).with(new DoubtfulWrites(bug)))
         .violation();
-  }
-
-  private static RunResult run(long seed, UnaryOperator<Write> bug) {
-    RunConfig config =
-        RunConfig.of(seed, Set.of())
-            .with(Procedures.COUNT, 1)
-            .with(Procedures.NODES, Operator.REPLICAS)
-            .with(new DoubtfulWrites(bug));
-    return Run.withProcedures(List.of(EntitiesDriver.PROVIDER)).run(config);
   }
 
   /**
@@ -128,17 +108,14 @@ final class PlantedEntityBugsTest {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Justification: the signature of Records.write.
     public Records around(World world, Records records) {
-      InvocationHandler handler =
-          (proxy, method, arguments) -> {
-            if (!method.getName().equals("write")
-                || !((Write) arguments[0]).is(Edit.Attach.class)) {
-              return method.invoke(records, arguments);
+      WriteInterceptor doubtful =
+          (asked, timeout, done) -> {
+            if (!asked.is(Edit.Attach.class)) {
+              records.write(asked, timeout, done);
+              return;
             }
-            Write write = bug.apply((Write) arguments[0]);
-            Duration timeout = (Duration) arguments[1];
-            var done = (Consumer<Result<WriteOutcome>>) arguments[2];
+            Write write = bug.apply(asked);
             switch (world.random().nextInt(6)) {
               case 0 -> records.write(write, timeout, outcome -> done.accept(UNKNOWN));
               case 1 -> {
@@ -147,11 +124,8 @@ final class PlantedEntityBugsTest {
               }
               default -> records.write(write, timeout, done);
             }
-            return null;
           };
-      return (Records)
-          Proxy.newProxyInstance(
-              Records.class.getClassLoader(), new Class<?>[] {Records.class}, handler);
+      return doubtful.around(records);
     }
   }
 }

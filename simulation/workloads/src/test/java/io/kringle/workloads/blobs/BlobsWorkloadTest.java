@@ -8,9 +8,12 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.Workload;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class BlobsWorkloadTest {
@@ -24,6 +27,7 @@ final class BlobsWorkloadTest {
   private final Workload workload = BlobsWorkload.WORKLOAD;
 
   @Test
+  @Tag("long")
   void allHonestSurvivorsFinishInAboutTheTimeOfOneCopy() {
     RunResult result =
         workload.run(LARGE.with(BlobsWorkload.CHURN, 100).with(BlobsWorkload.POISON, 50));
@@ -54,7 +58,8 @@ final class BlobsWorkloadTest {
   @Test
   void aPortLimitsItsUplinkAndItsDownlink() {
     for (boolean fanIn : List.of(true, false)) {
-      LinkModel network = new LinkModel();
+      Simulation simulation = new Simulation(1, message -> message);
+      LinkModel network = new LinkModel(simulation);
       LinkModel.Port hub = network.new Port(1e6);
       List<Long> arrivals = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
@@ -62,9 +67,7 @@ final class BlobsWorkloadTest {
         network.new Stream(fanIn ? other : hub, fanIn ? hub : other)
             .sendPiece(1_000_000, () -> {}, () -> arrivals.add(network.now()));
       }
-      while (arrivals.size() < 5) {
-        network.step();
-      }
+      assertThat(simulation.runUntil(() -> arrivals.size() == 5, Duration.ofMinutes(1))).isTrue();
       assertThat(network.now() / 1e9).isBetween(5.0, 5.01);
     }
   }

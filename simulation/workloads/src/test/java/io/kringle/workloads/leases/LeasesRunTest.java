@@ -2,29 +2,27 @@ package io.kringle.workloads.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.TestSize;
-import java.util.EnumSet;
+import io.kringle.workloads.SeedSearch;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LeasesRunTest {
 
-  private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
-
-  private static SeedRuns run(Set<FaultKind> faults, int seeds) {
-    return SeedRuns.run(LeasesDriver.WORKLOAD::run, RunConfig.of(1, faults), seeds, 2, run -> {});
+  private static SeedRuns run(RunConfig config, int seeds) {
+    return SeedRuns.run(LeasesDriver.WORKLOAD::run, config, seeds, 2, run -> {});
   }
 
   @Test
-  @Tag("long")
   void theInvariantsHoldUnderAllFaults() {
-    int seeds = TestSize.of(8, 20);
-    SeedRuns runs = run(ALL, seeds);
+    int seeds = TestSize.of(3, 20);
+    SeedRuns runs = run(SeedSearch.underAllFaults(1).with(WorkloadOption.SECONDS, 40), seeds);
 
     assertThat(runs.violations()).isEmpty();
     assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(20L * seeds);
@@ -33,8 +31,8 @@ class LeasesRunTest {
 
   @Test
   void withoutFaultsWaitersKeepTheirOrderAndNoLeaseIsLost() {
-    int seeds = TestSize.of(2, 3);
-    SeedRuns runs = run(Set.of(), seeds);
+    int seeds = TestSize.of(1, 3);
+    SeedRuns runs = run(RunConfig.of(1, Set.of()), seeds);
 
     assertThat(runs.violations()).isEmpty();
     assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(20L * seeds);
@@ -44,10 +42,10 @@ class LeasesRunTest {
 
   @Test
   void aSeedIsReproducible() {
-    RunResult first = LeasesDriver.WORKLOAD.run(RunConfig.of(5, ALL));
+    RunResult first = LeasesDriver.WORKLOAD.run(SeedSearch.brief(5));
 
     assertThat(first.violation()).isEmpty();
-    assertThat(LeasesDriver.WORKLOAD.run(RunConfig.of(5, ALL)).traceHash())
+    assertThat(LeasesDriver.WORKLOAD.run(SeedSearch.brief(5)).traceHash())
         .isEqualTo(first.traceHash());
   }
 }

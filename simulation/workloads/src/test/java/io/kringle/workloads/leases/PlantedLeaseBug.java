@@ -123,7 +123,7 @@ enum PlantedLeaseBug {
   abstract ItemCollections around(Codec codec, World world, ItemCollections collections);
 
   WorldFilter filter(Codec codec) {
-    return WorldFilter.NONE.overCollections((world, below) -> around(codec, world, below));
+    return WorldFilter.ofCollections((world, below) -> around(codec, world, below));
   }
 
   private static ItemCollections rewriting(

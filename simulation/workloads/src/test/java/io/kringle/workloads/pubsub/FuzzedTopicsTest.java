@@ -19,7 +19,7 @@ class FuzzedTopicsTest {
                 RunConfig.of(seed, Set.of())
                     .with(filter)
                     .with(WorkloadOption.NODES, 4)
-                    .with(WorkloadOption.SECONDS, 60)
+                    .with(WorkloadOption.SECONDS, 30)
                     .with(TopicsDriver.MESSAGES, 600))
             .violation();
   }

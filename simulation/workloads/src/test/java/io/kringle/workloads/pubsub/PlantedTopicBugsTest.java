@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What explorations of topics are worth: each of these bugs is found within 2 000 seeds, as what it
+ * What explorations of topics are worth: each of these bugs is found within a few seeds, as what it
  * is, and what is found is not there without it. The search begins at a seed that has found it.
  */
 @Tag("long")
 class PlantedTopicBugsTest {
 
   enum Planted {
-    GAP_CHECK_FORGOTTEN(1, ""),
+    GAP_CHECK_FORGOTTEN(2, ""),
     SEQUENCE_RESTARTED(1, "crash"),
     CONFIRMED_TOO_EARLY(1, "crash"),
     ACCEPTOR_NOT_REMEMBERED(1, ""),

@@ -20,6 +20,7 @@ import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.TestSize;
+import io.kringle.workloads.SeedSearch;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,44 +31,41 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Topics under random faults, one seed each. */
+/** Topics under random faults. */
+@Tag("long")
 class TopicsRunTest {
-  private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
-
-  /** Seeds that were found before there was poison are the same runs without it. */
-  private static final Set<FaultKind> WITHOUT_POISON =
-      EnumSet.complementOf(EnumSet.of(FaultKind.POISON));
-
   private static RunResult run(long seed) {
-    return run(RunConfig.of(seed, WITHOUT_POISON).with(WorkloadOption.CLIENT_NODES, 0));
+    return run(SeedSearch.underAllFaults(seed).with(WorkloadOption.CLIENT_NODES, 0));
   }
 
   private static RunResult run(RunConfig config) {
     return TopicsDriver.WORKLOAD.run(config);
   }
 
-  /** A small ring with as many faults as a usual run has. */
   private static RunResult briefRun(long seed) {
-    RunConfig config =
-        RunConfig.of(seed, ALL)
-            .with(WorkloadOption.NODES, 4)
-            .with(WorkloadOption.SECONDS, 10)
-            .with(WorkloadOption.FAULT_INTERVAL, 3);
-    return run(config);
+    return run(SeedSearch.brief(seed));
   }
 
   @Test
   void survivingSubscriberGetsEachMessageOnceInOrder() {
-    int seeds = TestSize.of(8, 20);
+    // The three seeds from 5 on have both narrow and wide trees.
+    int seeds = TestSize.of(3, 20);
     SeedRuns report =
-        SeedRuns.run(TopicsDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(
+            TopicsDriver.WORKLOAD::run,
+            SeedSearch.underAllFaults(5)
+                .with(WorkloadOption.NODES, 6)
+                .with(TopicsDriver.SUBSCRIBERS, 16),
+            seeds,
+            2,
+            result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(50L * seeds);
     assertThat(counts.count(TopicsChecker.DELIVERED))
         .isGreaterThan(4 * counts.count(TopicsChecker.PUBLISHED));
     assertThat(counts.count(TopicsChecker.ANYCASTS)).isGreaterThan(15L * seeds);
-    assertThat(counts.count(TopicsChecker.NO_ACCEPTOR)).isPositive();
+
     assertThat(counts.count(TopicsChecker.HANDLED))
         .isGreaterThan(counts.count(TopicsChecker.PUBLISHED) / 4);
     assertThat(counts.count(TopicsChecker.HANDLED_AGAIN)).isPositive();
@@ -98,14 +96,12 @@ class TopicsRunTest {
                 return super.send(to, message);
               }
             };
-    assertThat(run(RunConfig.of(4, EnumSet.noneOf(FaultKind.class)).with(counting)).violation())
-        .isEmpty();
+    assertThat(run(SeedSearch.hectic(4, "", 6, 10).with(counting)).violation()).isEmpty();
     assertThat(bundles).hasValueGreaterThan(10);
     assertThat(deliveries).hasValueGreaterThan(10);
   }
 
   /** Seeds that once found a bug. Most are other runs by now, so only large tests run them all. */
-  @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
   @MethodSource("regressionSeeds")
   void regressionSeedsPass(long seed, String bug) {
@@ -125,13 +121,10 @@ class TopicsRunTest {
   }
 
   /** The same, found with all kinds of faults. */
-  @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
   @MethodSource("regressionSeedsUnderAllFaults")
   void regressionSeedsPassUnderAllFaults(long seed, String bug) {
-    assertThat(run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).violation())
-        .as(bug)
-        .isEmpty();
+    assertThat(run(seed).violation()).as(bug).isEmpty();
   }
 
   static Stream<Arguments> regressionSeedsUnderAllFaults() {
@@ -178,9 +171,22 @@ class TopicsRunTest {
   @Test
   void deliveryLatencyIsLowWithoutFaults() {
     SeedRuns report =
-        SeedRuns.run(TopicsDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
+        SeedRuns.run(
+            TopicsDriver.WORKLOAD::run,
+            SeedSearch.hectic(1, "", 6, 20),
+            TestSize.of(1, 2),
+            2,
+            result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(TopicsChecker.DELIVERY_P99.of(report.measurements())).isLessThan(1_500);
     assertThat(report.measurements().count(TopicsChecker.HANDLED)).isPositive();
+  }
+
+  @Test
+  void anAnycastFailsIfTheOnlySubscriberRefusesIt() {
+    RunResult result = run(SeedSearch.hectic(1, "", 3, 5).with(TopicsDriver.SUBSCRIBERS, 1));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.measurements().count(TopicsChecker.NO_ACCEPTOR)).isPositive();
   }
 }

@@ -15,17 +15,14 @@ import io.kringle.ring.Message;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaRecord;
-import io.kringle.sim.FaultKind;
 import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
-import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.storage.table.Change;
 import io.kringle.workloads.SeedSearch;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,17 +35,14 @@ import org.junit.jupiter.api.Test;
 class SagasRunTest {
   private static final Codec CODEC = new KryoCodec(Schemas.all());
 
-  private static RunResult run(long seed, WorldFilter filter) {
-    return SagasDriver.WORKLOAD.run(
-        RunConfig.of(seed, EnumSet.allOf(FaultKind.class))
-            .with(WorkloadOption.NODES, 4)
-            .with(WorkloadOption.SECONDS, 15)
-            .with(filter));
+  private static RunResult run(RunConfig config, WorldFilter filter) {
+    return SagasDriver.WORKLOAD.run(config.with(filter));
   }
 
   @Test
+  @Tag("long")
   void everySagaEndsWithAllEffectsOrNoneOrStuck() {
-    RunResult result = run(1, WorldFilter.NONE);
+    RunResult result = run(SeedSearch.underAllFaults(1), WorldFilter.NONE);
 
     assertThat(result.violation()).isEmpty();
     assertThat(result.measurements().count(SagaChecker.COMPLETED)).isPositive();
@@ -69,13 +63,15 @@ class SagasRunTest {
   }
 
   private static void assertFound(String expected, long first, UnaryOperator<ItemCollections> bug) {
-    WorldFilter filter =
-        WorldFilter.NONE.overCollections((world, collections) -> bug.apply(collections));
+    WorldFilter filter = WorldFilter.ofCollections((world, collections) -> bug.apply(collections));
     SeedSearch.assertFound(
         expected,
         first,
-        seed -> run(seed, filter).violation().filter(Pattern.compile(expected).asPredicate()),
-        seed -> run(seed, WorldFilter.NONE).violation());
+        seed ->
+            run(SeedSearch.hectic(seed, "", 3, 8), filter)
+                .violation()
+                .filter(Pattern.compile(expected).asPredicate()),
+        seed -> run(SeedSearch.hectic(seed, "", 3, 8), WorldFilter.NONE).violation());
   }
 
   /** When the last step fails, the steps before it are compensated from first to last. */

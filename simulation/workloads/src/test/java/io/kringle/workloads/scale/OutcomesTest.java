@@ -6,6 +6,7 @@ import io.kringle.KringleException;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.sim.Report;
+import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.Fleet;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.testing.SimulatedRing;
@@ -22,7 +23,7 @@ class OutcomesTest {
   private static final List<Arc> DEPARTED = List.of(new Arc(at(10), at(20)));
 
   private final Fleet fleet = foundRing();
-  private final ScaleNode node = new ScaleNode(fleet.joined().get(0), 0);
+  private final Application node = fleet.joined().get(0);
   private Duration now = Duration.ZERO;
   private final Outcomes outcomes = new Outcomes(() -> now.toNanos());
 

@@ -20,7 +20,7 @@ class FuzzedStoreTest {
                 RunConfig.of(seed, faults)
                     .with(filter)
                     .with(WorkloadOption.NODES, nodes)
-                    .with(WorkloadOption.SECONDS, 60)
+                    .with(WorkloadOption.SECONDS, 30)
                     .with(StoreDriver.CLIENTS, 8)
                     .with(StoreDriver.KEYS, 4))
             .violation();

@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.DiskMessage.RestartNotice;
 import io.kringle.replication.messages.ElectionMessage.RequestVote;
+import io.kringle.replication.messages.ElectionMessage.VoteReply;
 import io.kringle.replication.messages.LogMessage.Append;
 import io.kringle.replication.messages.LogMessage.AppendReply;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -33,8 +34,6 @@ import java.util.function.Supplier;
 final class PlantedBugs {
   static final Duration SHORTLY = Duration.ofMillis(1);
   private static final Duration TIMEOUT = Duration.ofMillis(500);
-
-  private static final Duration LOSSES_END = Duration.ofSeconds(40);
 
   private PlantedBugs() {}
 
@@ -205,6 +204,23 @@ final class PlantedBugs {
                     : message);
   }
 
+  /** A member votes for every candidate. */
+  static WorldFilter voteForEveryCandidate() {
+    return sending(
+        () ->
+            (world, to, message, node) ->
+                message instanceof VoteReply reply
+                    ? new VoteReply(
+                        reply.arc(),
+                        reply.generation(),
+                        reply.term(),
+                        reply.pre(),
+                        reply.asked(),
+                        true,
+                        Optional.empty())
+                    : message);
+  }
+
   /** A tombstone collected too early: what it knew is forgotten with it. */
   static WorldFilter tombstoneForgotten(Codec codec) {
     return sending(
@@ -321,7 +337,7 @@ final class PlantedBugs {
     };
   }
 
-  /** Also loses a quarter of these messages for a while, which a correct node tolerates. */
+  /** Also loses these messages, which for a while a correct node tolerates. */
   static WorldFilter losing(WorldFilter filter, Predicate<Message> which) {
     return new WorldFilter() {
       @Override
@@ -330,10 +346,7 @@ final class PlantedBugs {
             new ForwardingWorld(world) {
               @Override
               public boolean send(Peer to, Message message) {
-                return (now() < LOSSES_END.toNanos()
-                        && which.test(message)
-                        && random().nextInt(4) == 0)
-                    || super.send(to, message);
+                return which.test(message) || super.send(to, message);
               }
             };
         return filter.around(self, lossy, node);

@@ -3,128 +3,161 @@ package io.kringle.workloads.store;
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.messages.LogMessage;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Message;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.workloads.ForgetfulMerge;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
 import io.kringle.workloads.SeedSearch;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Checks that the simulation of the store finds each planted bug. A search starts at a seed that
- * found it, in a small ring with only the faults that show it.
- *
- * <p>The rarest bugs are looked for in a world of their own, which is harsh but correct: its
- * leaders do not notice that they are cut off, or some of its messages are lost.
- */
+/** Checks that the simulation of the store finds each planted bug, in a small ring. */
 @Tag("long")
 class PlantedBugsTest {
   private static final Codec CODEC = new KryoCodec(Schemas.all());
 
-  enum Bug {
-    QUORUM_ONE_SHORT(1, "crash,suspension", 3, 12),
-    TERM_NOT_COMPARED(1, "suspension", 3, 15),
-    LEASE_KEPT_AFTER_A_PAUSE(1, "suspension", 3, 15),
-    LEASE_TOO_LONG(1, "suspension", 3, 15),
-    LEASE_FORGOTTEN_IN_A_RESTART(1, "crash", 3, 20),
-    CLOCK_OUTSIDE_THE_BOUND(1, "", 3, 12),
-    TAKEOVER_WITHOUT_A_LOOK(1, "crash,suspension", 3, 15),
-    TOMBSTONE_COLLECTED_TOO_EARLY(1, "crash", 3, 12),
-    OPERATION_ID_FORGOTTEN(1, "loss", 4, 10),
-    INCREMENT_APPLIED_TWICE(1, "loss", 4, 10),
-    OLD_DISK_NOT_RECOGNISED(1, "disk-rollback", 3, 25),
-    MERGED_TOO_EARLY(1, "drain", 5, 15),
-    RECORD_FORGOTTEN_IN_A_MERGE(1, "drain", 5, 10),
-    OUTCOMES_FORGOTTEN_IN_A_MERGE(1, "drain", 5, 15),
-    WATCH_FORGOTTEN_IN_A_MERGE(1, "drain", 5, 8);
+  /** The results without a bug. One seed often finds several bugs. */
+  private static final Map<List<Object>, Optional<String>> WITHOUT_BUG = new ConcurrentHashMap<>();
 
-    final long first;
-    private final String faults;
-    private final int nodes;
-    private final int seconds;
+  /** The conditions under which most seeds show a bug. */
+  enum Stage {
+    SUSPENDED_LEADER,
+    RETURNING_LEADER,
+    LAGGARD,
+    RESTARTED_VOTERS,
+    SLOW_CLOCK,
+    MERGE,
+    LOSS_AFTER_MERGE,
+    MERGE_WITH_LOST_RESPONSES,
+    LOST_INCREMENTS,
+    OLD_DISKS;
 
-    Bug(long first, String faults, int nodes, int seconds) {
-      this.first = first;
-      this.faults = faults;
-      this.nodes = nodes;
-      this.seconds = seconds;
+    RunResult run(long seed, WorldFilter bug, boolean isPlanted) {
+      RunConfig oneKey = quiet(seed, 3).with(StoreDriver.KEYS, 1).with(bug);
+      RunConfig manyKeys = quiet(seed, 4).with(StoreDriver.KEYS, 8).with(bug);
+      return switch (this) {
+        case SUSPENDED_LEADER -> StagedFaults.run(oneKey, stage -> stage.suspendLeader(false));
+        case RETURNING_LEADER -> StagedFaults.run(oneKey, stage -> stage.suspendLeader(true));
+        case LAGGARD -> StagedFaults.run(oneKey, StagedFaults::killLeaderAheadOfAFollower);
+        case RESTARTED_VOTERS ->
+            StagedFaults.run(
+                isPlanted ? oneKey : oneKey.with(PlantedLeaseBugs.longLeases()),
+                StagedFaults::restartVotersOfIsolatedLeader);
+        case SLOW_CLOCK ->
+            StagedFaults.run(
+                oneKey, stage -> stage.slowClockOfIsolatedLeader(isPlanted ? 0.99 : 0.05));
+        case MERGE -> merge(manyKeys, message -> false);
+        case LOSS_AFTER_MERGE ->
+            StagedFaults.run(
+                manyKeys.with(WorkloadOption.NODES, 5), StagedFaults::loseLeaderAfterMerge);
+        case MERGE_WITH_LOST_RESPONSES -> merge(manyKeys, Stage::isResponseToWrite);
+        case LOST_INCREMENTS ->
+            merge(
+                manyKeys.with(StoreDriver.CLIENTS, 1).with(StoreDriver.COUNTING_CLIENTS, 8),
+                Stage::isResponseToWrite);
+        case OLD_DISKS ->
+            StoreDriver.WORKLOAD.run(
+                SeedSearch.hectic(seed, "disk-rollback", 3, 20)
+                    .with(StoreDriver.CLIENTS, 3)
+                    .with(StoreDriver.COUNTING_CLIENTS, 0)
+                    .with(bug));
+      };
     }
 
-    WorldFilter planted() {
+    /** So many clients that each operation of a burst finds an idle one. */
+    private static RunConfig quiet(long seed, int nodes) {
+      return SeedSearch.hectic(seed, "", nodes, 1)
+          .with(StoreDriver.CLIENTS, 100)
+          .with(StoreDriver.COUNTING_CLIENTS, 0);
+    }
+
+    private static RunResult merge(RunConfig config, Predicate<Message> isLost) {
+      AtomicBoolean isMerging = new AtomicBoolean();
+      WorldFilter lossy =
+          PlantedBugs.losing(config.filter(), message -> isMerging.get() && isLost.test(message));
+      return StagedFaults.run(config.with(lossy), stage -> stage.merge(isMerging));
+    }
+
+    private static boolean isResponseToWrite(Message message) {
+      return message instanceof RoutingMessage.Reply reply
+          && CODEC.decode(reply.body().array()) instanceof DataReply.WriteReply;
+    }
+  }
+
+  enum Bug {
+    QUORUM_ONE_SHORT(Stage.SUSPENDED_LEADER, 2),
+    TERM_NOT_COMPARED(Stage.RETURNING_LEADER, 4),
+    LEASE_KEPT_AFTER_A_PAUSE(Stage.SUSPENDED_LEADER, 1),
+    LEASE_TOO_LONG(Stage.SUSPENDED_LEADER, 3),
+    LEASE_FORGOTTEN_IN_A_RESTART(Stage.RESTARTED_VOTERS, 2),
+    CLOCK_OUTSIDE_THE_BOUND(Stage.SLOW_CLOCK, 2),
+    TAKEOVER_WITHOUT_A_LOOK(Stage.LAGGARD, 1),
+    VOTE_FOR_EVERY_CANDIDATE(Stage.LAGGARD, 1),
+    TOMBSTONE_COLLECTED_TOO_EARLY(Stage.MERGE, 1),
+    OPERATION_ID_FORGOTTEN(Stage.MERGE_WITH_LOST_RESPONSES, 1),
+    INCREMENT_APPLIED_TWICE(Stage.LOST_INCREMENTS, 1),
+    OLD_DISK_NOT_RECOGNISED(Stage.OLD_DISKS, 1),
+    MERGED_TOO_EARLY(Stage.LOSS_AFTER_MERGE, 1),
+    RECORD_FORGOTTEN_IN_A_MERGE(Stage.MERGE, 1),
+    OUTCOMES_FORGOTTEN_IN_A_MERGE(Stage.MERGE_WITH_LOST_RESPONSES, 1),
+    WATCH_FORGOTTEN_IN_A_MERGE(Stage.MERGE, 1);
+
+    final Stage stage;
+    final long first;
+
+    Bug(Stage stage, long first) {
+      this.stage = stage;
+      this.first = first;
+    }
+
+    WorldFilter filter() {
       return switch (this) {
         case QUORUM_ONE_SHORT -> PlantedBugs.quorumOneShort();
         case TERM_NOT_COMPARED -> PlantedBugs.termNotCompared();
         case LEASE_KEPT_AFTER_A_PAUSE -> PlantedLeaseBugs.leaseKeptAfterAPause();
         case LEASE_TOO_LONG -> PlantedLeaseBugs.leaseTooLong();
         case LEASE_FORGOTTEN_IN_A_RESTART -> PlantedLeaseBugs.leaseForgottenInARestart();
-        case CLOCK_OUTSIDE_THE_BOUND -> PlantedLeaseBugs.clockOutsideTheBound();
+        // The stage slows the clock.
+        case CLOCK_OUTSIDE_THE_BOUND -> WorldFilter.NONE;
         case TAKEOVER_WITHOUT_A_LOOK -> PlantedBugs.takeoverWithoutALook();
+        case VOTE_FOR_EVERY_CANDIDATE -> PlantedBugs.voteForEveryCandidate();
         case TOMBSTONE_COLLECTED_TOO_EARLY -> PlantedBugs.tombstoneForgotten(CODEC);
         case OPERATION_ID_FORGOTTEN, INCREMENT_APPLIED_TWICE ->
             PlantedBugs.operationIdForgotten(CODEC);
         case OLD_DISK_NOT_RECOGNISED -> PlantedBugs.oldDiskNotRecognised();
-        case MERGED_TOO_EARLY -> lossy(PlantedBugs.mergedTooEarly(CODEC));
+        case MERGED_TOO_EARLY -> PlantedBugs.mergedTooEarly(CODEC);
         case RECORD_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(CODEC, Forgotten.RECORD);
-        case OUTCOMES_FORGOTTEN_IN_A_MERGE -> lossy(new ForgetfulMerge(CODEC, Forgotten.OUTCOMES));
+        case OUTCOMES_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(CODEC, Forgotten.OUTCOMES);
         case WATCH_FORGOTTEN_IN_A_MERGE -> PlantedBugs.watchForgottenInAMerge(CODEC);
       };
     }
 
-    /** Returns the same world without the bug. */
-    WorldFilter correct() {
+    /** Only every seventh seed has a watch. */
+    long seed(long number) {
+      return this == WATCH_FORGOTTEN_IN_A_MERGE ? 7 * number : number;
+    }
+
+    boolean explains(String violation) {
       return switch (this) {
-        case LEASE_FORGOTTEN_IN_A_RESTART -> PlantedLeaseBugs.longLeases();
-        case CLOCK_OUTSIDE_THE_BOUND -> PlantedLeaseBugs.leadersThatStay();
-        case MERGED_TOO_EARLY, OUTCOMES_FORGOTTEN_IN_A_MERGE -> lossy(WorldFilter.NONE);
-        default -> WorldFilter.NONE;
+        // The same bug also doubles puts.
+        case INCREMENT_APPLIED_TWICE -> violation.contains("/" + StoreClient.COUNTER);
+        // Voters that keep their word for minutes elect no leader in time, as they should.
+        case LEASE_FORGOTTEN_IN_A_RESTART ->
+            !violation.startsWith("the simulated ring still failed");
+        default -> true;
       };
-    }
-
-    private WorldFilter lossy(WorldFilter filter) {
-      return PlantedBugs.losing(
-          filter,
-          this == MERGED_TOO_EARLY
-              ? message ->
-                  message instanceof LogMessage.Append append && !append.entries().isEmpty()
-              : message ->
-                  message instanceof RoutingMessage.Reply reply
-                      && CODEC.decode(reply.body().array()) instanceof DataReply.WriteReply);
-    }
-
-    RunConfig config(long seed) {
-      // Only every seventh seed has a watch.
-      RunConfig config =
-          SeedSearch.hectic(
-                  this == WATCH_FORGOTTEN_IN_A_MERGE ? 7 * seed : seed, faults, nodes, seconds)
-              .with(StoreDriver.COUNTING_CLIENTS, 0);
-      return switch (this) {
-        case INCREMENT_APPLIED_TWICE ->
-            config.with(StoreDriver.CLIENTS, 1).with(StoreDriver.COUNTING_CLIENTS, 8);
-        case WATCH_FORGOTTEN_IN_A_MERGE -> config.with(StoreDriver.KEYS, 20);
-        default -> config.with(StoreDriver.CLIENTS, 8);
-      };
-    }
-
-    Optional<String> violation(long seed, WorldFilter filter) {
-      return StoreDriver.WORKLOAD
-          .run(config(seed).with(filter))
-          .violation()
-          // The same bug also doubles puts, which must not count for this case.
-          .filter(
-              found -> this != INCREMENT_APPLIED_TWICE || found.contains("/" + StoreClient.COUNTER))
-          // Voters that keep their word for minutes elect no leader in time, as they should.
-          .filter(
-              found ->
-                  this != LEASE_FORGOTTEN_IN_A_RESTART
-                      || !found.startsWith("the simulated ring still failed"))
-          // A history that takes too long to be checked shows nothing.
-          .filter(found -> !found.startsWith("not decided"));
     }
   }
 
@@ -134,7 +167,18 @@ class PlantedBugsTest {
     SeedSearch.assertFound(
         bug,
         bug.first,
-        seed -> bug.violation(seed, bug.planted()),
-        seed -> bug.violation(seed, bug.correct()));
+        // A history that takes too long to be checked shows nothing.
+        number ->
+            bug.stage
+                .run(bug.seed(number), bug.filter(), true)
+                .violation()
+                .filter(bug::explains)
+                .filter(found -> !found.startsWith("not decided")),
+        number ->
+            WITHOUT_BUG
+                .computeIfAbsent(
+                    List.of(bug.stage, bug.seed(number)),
+                    any -> bug.stage.run(bug.seed(number), WorldFilter.NONE, false).violation())
+                .filter(bug::explains));
   }
 }

@@ -145,49 +145,7 @@ final class PlantedLeaseBugs {
   /** A member's latest grant, and when its leader knew of it. */
   private record Seen(Granted grant, long at) {}
 
-  /**
-   * A world without a bug, in which the first leader to ask for a lease is soon cut off. It stays
-   * the leader, as each member seems to answer all that it sends. So nothing but its lease keeps it
-   * from answering reads once it has been replaced.
-   */
-  static WorldFilter leadersThatStay() {
-    Isolation isolation = new Isolation();
-    return (self, world, node) -> new Reassuring(isolation.of(self, world), node);
-  }
-
-  /** Cuts off one leader for a while. Random partitions hit a lease once in a thousand seeds. */
-  private static final class Isolation {
-    private static final long DELAY_MILLIS = 3_000;
-    private static final long LENGTH_MILLIS = 25_000;
-
-    private Optional<Id> leader = Optional.empty();
-    private long begin;
-
-    /** Returns for how long a node has been cut off so far, up to the full length. */
-    long millisOf(Peer node, World world) {
-      return leader.equals(Optional.of(node.id()))
-          ? Math.max(0, Math.min(world.wallClock() - begin, LENGTH_MILLIS))
-          : 0;
-    }
-
-    private boolean isCutOff(Peer node, World world) {
-      return millisOf(node, world) % LENGTH_MILLIS > 0;
-    }
-
-    World of(Peer self, World world) {
-      return new ForwardingWorld(world) {
-        @Override
-        public boolean send(Peer to, Message message) {
-          if (leader.isEmpty() && message instanceof Append append && append.lease() > 0) {
-            leader = Optional.of(self.id());
-            begin = wallClock() + DELAY_MILLIS;
-          }
-          return isCutOff(self, world) || isCutOff(to, world) || super.send(to, message);
-        }
-      };
-    }
-  }
-
+  /** Keeps a leader from noticing that it is cut off, so that only its lease ends its reads. */
   private static final class Reassuring extends ForwardingWorld {
     private final Supplier<Inbound> node;
 
@@ -224,9 +182,8 @@ final class PlantedLeaseBugs {
    * world without a bug, in which voters are more often back before their promises have ended.
    */
   static WorldFilter longLeases() {
-    Isolation isolation = new Isolation();
-    return (self, world, node) ->
-        new Reassuring(new SlowClock(isolation.of(self, world), 300), node);
+
+    return (self, world, node) -> new Reassuring(new SlowClock(world, 300), node);
   }
 
   /**
@@ -234,10 +191,10 @@ final class PlantedLeaseBugs {
    * at once, as its clock makes up for the first second.
    */
   static WorldFilter leaseForgottenInARestart() {
-    Isolation isolation = new Isolation();
+
     return (self, world, node) ->
         new Reassuring(
-            new SlowClock(isolation.of(self, world), 300) {
+            new SlowClock(world, 300) {
               private final long started = now();
 
               @Override
@@ -263,19 +220,5 @@ final class PlantedLeaseBugs {
     public long clock() {
       return super.clock() / times;
     }
-  }
-
-  /** A clock outside the bound: that of the leader stands still while it is cut off. */
-  static WorldFilter clockOutsideTheBound() {
-    Isolation isolation = new Isolation();
-    return (self, world, node) ->
-        new Reassuring(
-            new ForwardingWorld(isolation.of(self, world)) {
-              @Override
-              public long clock() {
-                return super.clock() - Duration.ofMillis(isolation.millisOf(self, world)).toNanos();
-              }
-            },
-            node);
   }
 }

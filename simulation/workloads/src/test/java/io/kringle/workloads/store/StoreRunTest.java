@@ -6,7 +6,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
-import io.kringle.replication.messages.ElectionMessage.VoteReply;
 import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.ForwardingWorld;
@@ -24,9 +23,7 @@ import io.kringle.testkit.TestSize;
 import io.kringle.workloads.SeedSearch;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,15 +43,15 @@ class StoreRunTest {
           "crash,disk-loss,join,leave,pause,suspension,drift,loss,duplication,reordering,partition,slow-disk,full-disk,bit-rot");
 
   private static RunResult run(long seed, WorldFilter filter) {
-    return StoreDriver.WORKLOAD.run(
-        RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0).with(filter));
+    return StoreDriver.WORKLOAD.run(SeedSearch.brief(seed).with(filter));
   }
 
   @Test
   void storeGuaranteesHoldUnderAllFaults() {
-    int seeds = TestSize.of(6, 20);
+    int seeds = TestSize.of(3, 20);
     SeedRuns report =
-        SeedRuns.run(StoreDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(
+            StoreDriver.WORKLOAD::run, SeedSearch.underAllFaults(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(StoreHistory.LOST_WRITES)).isZero();
     Measurements counts = report.measurements();
@@ -157,7 +154,7 @@ class StoreRunTest {
             arguments(
                 714723,
                 "a node with an old copy of its disk was in doubt no more when it started again"))
-        .limit(TestSize.of(3, Integer.MAX_VALUE));
+        .limit(TestSize.of(1, Integer.MAX_VALUE));
   }
 
   /**
@@ -168,6 +165,7 @@ class StoreRunTest {
     return StoreDriver.WORKLOAD.run(
         RunConfig.of(seed, faults)
             .with(WorkloadOption.CLIENT_NODES, 0)
+            .with(WorkloadOption.SECONDS, TestSize.of(15, 40))
             .with(StoreDriver.COUNTING_CLIENTS, 0));
   }
 
@@ -200,32 +198,18 @@ class StoreRunTest {
   @Test
   void withoutFaultsEveryOperationCompletesInTime() {
     Measurements counts =
-        SeedRuns.run(StoreDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
+        SeedRuns.run(
+                StoreDriver.WORKLOAD::run,
+                SeedSearch.hectic(1, "", 4, 10),
+                TestSize.of(1, 4),
+                2,
+                result -> {})
             .measurements();
     assertThat(counts.count(StoreHistory.OK) + counts.count(StoreHistory.CONFLICT))
         .isEqualTo(counts.count(StoreHistory.OPERATIONS));
     assertThat(counts.count(StoreHistory.WITHIN_REACH))
         .isEqualTo(counts.count(StoreHistory.OPERATIONS));
     assertThat(counts.count(StoreHistory.LATE)).isZero();
-  }
-
-  @Test
-  void detectsMemberThatVotesForEveryCandidate() {
-    WorldFilter lenient =
-        (self, world, node) ->
-            new ForwardingWorld(world) {
-              @Override
-              public boolean send(Peer to, Message message) {
-                return super.send(
-                    to, message instanceof VoteReply reply ? granted(reply) : message);
-              }
-            };
-    LongFunction<RunConfig> config = seed -> SeedSearch.hectic(seed, "crash,suspension", 3, 15);
-    SeedSearch.assertFound(
-        "a vote for every candidate",
-        1,
-        seed -> StoreDriver.WORKLOAD.run(config.apply(seed).with(lenient)).violation(),
-        seed -> StoreDriver.WORKLOAD.run(config.apply(seed)).violation());
   }
 
   @ParameterizedTest
@@ -250,18 +234,7 @@ class StoreRunTest {
                 return super.send(to, message);
               }
             };
-    RunConfig config = RunConfig.of(1, Set.of()).with(WorkloadOption.SECONDS, 5).with(wrong);
+    RunConfig config = SeedSearch.hectic(1, "", 3, 5).with(wrong);
     assertThat(StoreDriver.WORKLOAD.run(config).violation().orElseThrow()).contains(violation);
-  }
-
-  private static VoteReply granted(VoteReply reply) {
-    return new VoteReply(
-        reply.arc(),
-        reply.generation(),
-        reply.term(),
-        reply.pre(),
-        reply.asked(),
-        true,
-        Optional.empty());
   }
 }

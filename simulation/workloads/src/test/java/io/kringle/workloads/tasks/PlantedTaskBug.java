@@ -6,9 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
 import io.kringle.sim.ForwardingCollections;
@@ -26,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -375,17 +372,7 @@ enum PlantedTaskBug {
 
   /** Every node of a run has the bug. */
   final WorldFilter filter(Codec codec) {
-    return new WorldFilter() {
-      @Override
-      public World around(Peer self, World world, Supplier<Inbound> node) {
-        return world;
-      }
-
-      @Override
-      public ItemCollections around(World world, ItemCollections collections) {
-        return PlantedTaskBug.this.around(codec, world, collections);
-      }
-    };
+    return WorldFilter.ofCollections((world, collections) -> around(codec, world, collections));
   }
 
   private static ItemCollections altering(

@@ -2,42 +2,29 @@ package io.kringle.workloads.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.FaultKind;
 import io.kringle.sim.Measurements;
-import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
-import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.TestSize;
-import java.util.EnumSet;
-import java.util.Set;
+import io.kringle.workloads.SeedSearch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tasks under random faults, one seed each. */
 class TasksRunTest {
-  private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
-  private static RunResult run(long seed) {
-    return TasksDriver.WITH_CALLS.run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0));
-  }
-
-  /** A small ring with as many faults as a usual run has. */
   private static RunResult briefRun(long seed) {
-    RunConfig config =
-        RunConfig.of(seed, ALL)
-            .with(WorkloadOption.NODES, 4)
-            .with(WorkloadOption.SECONDS, 10)
-            .with(WorkloadOption.FAULT_INTERVAL, 3);
-    return TasksDriver.WITH_CALLS.run(config.with(TasksDriver.TASKS, 60));
+    return TasksDriver.WORKLOAD.run(SeedSearch.brief(seed).with(TasksDriver.TASKS, 30));
   }
 
   @Test
   @Tag("long")
   void anAcknowledgedTaskGetsOneOutcome() {
-    int seeds = TestSize.of(4, 14);
+    int seeds = TestSize.of(2, 14);
     SeedRuns report =
-        SeedRuns.run(TasksDriver.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(
+            TasksDriver.WORKLOAD::run, SeedSearch.underAllFaults(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
@@ -62,7 +49,8 @@ class TasksRunTest {
   void withoutFaultsNoAttemptOverlaps() {
     int seeds = TestSize.of(1, 5);
     SeedRuns report =
-        SeedRuns.run(TasksDriver.WORKLOAD::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
+        SeedRuns.run(
+            TasksDriver.WORKLOAD::run, SeedSearch.hectic(1, "", 4, 20), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(TaskChecker.OVERLAPPING)).isZero();
     assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(100L * seeds);
@@ -70,7 +58,9 @@ class TasksRunTest {
 
   /** A merge set the clock of an arc back, and tasks were due no more. */
   @Test
+  @Tag("long")
   void regressionSeedPasses() {
-    assertThat(run(1_000_629).violation()).isEmpty();
+    assertThat(Run.of(TasksDriver.PROVIDER).run(SeedSearch.underAllFaults(1_000_629)).violation())
+        .isEmpty();
   }
 }

@@ -96,10 +96,11 @@ enum PlantedShortcut {
     }
   }
 
+  /** Half of the keys are applied late, so that readers see a part of a transaction. */
   private static final class ValidationIgnoresIntents extends Tampering {
     @Override
     void onRequest(Request request) {
-      if (request.message instanceof Validate validate) {
+      if (request.message instanceof Validate validate && validate.key().startsWith("list/")) {
         request.send(
             reply ->
                 reply instanceof Validated
@@ -111,6 +112,10 @@ enum PlantedShortcut {
                     ? new Validated(true)
                     : reply,
             Duration.ZERO);
+      } else if (request.edit() instanceof Edit.Settle settle
+          && settle.step() == Edit.Settle.Step.APPLY
+          && ((WriteRequest) request.message).key().hashCode() % 2 == 0) {
+        request.after(Duration.ofMillis(700), request::send);
       } else {
         request.send();
       }

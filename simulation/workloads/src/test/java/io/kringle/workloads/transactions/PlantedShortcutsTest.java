@@ -25,7 +25,7 @@ class PlantedShortcutsTest {
     "VALIDATION_IGNORES_INTENTS, 1",
     "PRIMARY_PREPARED_WITH_THE_OTHERS, 1",
     "PRIMARY_RESOLVED_FIRST, 1",
-    "READ_ONLY_READS_ONCE, 1",
+    "READ_ONLY_READS_ONCE, 2",
   })
   void simulationDetectsPlantedShortcut(PlantedShortcut shortcut, long first) {
     SeedSearch.assertFound(
@@ -40,8 +40,10 @@ class PlantedShortcutsTest {
     RunConfig config =
         RunConfig.of(seed, Set.of())
             .with(WorkloadOption.NODES, 3)
-            .with(WorkloadOption.CLIENT_NODES, 8)
-            .with(WorkloadOption.SECONDS, 20)
+            .with(WorkloadOption.CLIENT_NODES, 12)
+            .with(TransactionsDriver.CLIENTS, 20)
+            .with(TransactionsDriver.LISTS, 3)
+            .with(WorkloadOption.SECONDS, 12)
             .with(filter);
     return TransactionsDriver.WORKLOAD.run(config).violation();
   }

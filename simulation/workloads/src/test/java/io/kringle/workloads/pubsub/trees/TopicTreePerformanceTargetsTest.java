@@ -13,15 +13,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The marks of topics on large rings (docs/internals/performance.md) in a size that fits a build:
- * 300 nodes instead of 5 000, and drawn latencies instead of measured ones. How slow a tree is
- * depends on where its root and the first 16 children happen to be: single trees of such rings had
- * a stretch of 1.28 to 2.21. So it is the mean of eight that is looked at; those of four rings were
- * 1.58 to 1.72.
+ * at most 300 nodes instead of 5 000, and drawn latencies instead of measured ones. How slow a tree
+ * is depends on where its root and the first 16 children happen to be: single trees of such rings
+ * had a stretch of 1.28 to 2.21. So it is the mean of eight that is looked at; those of four rings
+ * were 1.58 to 1.72.
  */
 @Tag("long")
 @Isolated("its rings fill the heap")
 class TopicTreePerformanceTargetsTest {
-  private static final int NODES = 300;
+  private static final int NODES = TestSize.of(120, 300);
   private static final int TREES = 8;
 
   /**

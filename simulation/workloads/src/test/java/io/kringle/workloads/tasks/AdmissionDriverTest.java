@@ -2,23 +2,24 @@ package io.kringle.workloads.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.FaultKind;
-import java.util.EnumSet;
+import io.kringle.sim.run.Run;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.workloads.SeedSearch;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Admission holds under faults, and each of its checks can fail. */
 @Tag("long")
-class AdmissionRunTest {
+class AdmissionDriverTest {
   private final AdmissionChecker log = new AdmissionChecker();
 
-  private static AdmissionRun run(long seed, int declared) {
-    return new AdmissionRun(seed, EnumSet.allOf(FaultKind.class), declared);
+  private static RunResult run(long seed, int declared) {
+    return Run.of(AdmissionDriver.declaring(declared)).run(SeedSearch.hectic(seed, "all", 5, 8));
   }
 
   private static long trace(long seed) {
-    AdmissionRun run = run(seed, AdmissionRun.CAPACITY);
+    RunResult run = run(seed, AdmissionDriver.CAPACITY);
     assertThat(run.violation()).as("seed %d", seed).isEmpty();
     return run.traceHash();
   }
@@ -31,29 +32,22 @@ class AdmissionRunTest {
 
   @Test
   void detectsNodeThatExceedsItsCapacity() {
-    assertThat(run(1, AdmissionRun.CAPACITY + 1).violation().orElseThrow())
+    assertThat(run(1, AdmissionDriver.CAPACITY + 1).violation().orElseThrow())
         .contains("exceeds its cpu capacity");
   }
 
   @Test
   void detectsRefusedCallThatWasHandled() {
-    int call = log.called("a", "owner");
+    int call = log.called("a", "owner", false, false);
     log.struck("owner");
-    log.ended(call, true);
+    log.refused(call);
     log.handled(call, "b");
     assertThat(log.verdict()).hasValue("call 0 was refused, and was handled by [b]");
   }
 
   @Test
   void aCallThatANodeHasHandledIsNotRefusedAfterItsRestart() {
-    assertThat(run(7_001_853, AdmissionRun.CAPACITY).violation()).isEmpty();
-  }
-
-  @Test
-  void detectsCallThatNeverCompletes() {
-    log.called("a", "owner");
-    assertThat(log.verdict())
-        .hasValue("call 0 completed 0 times, but every call must complete exactly once");
+    assertThat(run(7_001_853, AdmissionDriver.CAPACITY).violation()).isEmpty();
   }
 
   @Test

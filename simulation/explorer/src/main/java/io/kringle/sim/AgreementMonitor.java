@@ -1,4 +1,4 @@
-package io.kringle.sim.repair;
+package io.kringle.sim;
 
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * check after every event would be too slow, so times are accurate to a quarter of a second, and
  * shorter disagreements may be missed.
  */
-final class AgreementMonitor {
+public final class AgreementMonitor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** The time for which an agreement must hold. */
@@ -25,7 +25,7 @@ final class AgreementMonitor {
   private String lastDisagreement = "";
 
   /** Creates a monitor that reports the elapsed virtual seconds to {@code progress}. */
-  AgreementMonitor(
+  public AgreementMonitor(
       Simulation simulation, Supplier<Optional<String>> disagreement, LongConsumer progress) {
     this.simulation = simulation;
     this.disagreement = disagreement;
@@ -33,7 +33,7 @@ final class AgreementMonitor {
   }
 
   /** Polls until the agreement is stable, within the given minimum and maximum time. */
-  void watch(Duration min, Duration max) {
+  public void watch(Duration min, Duration max) {
     begun = simulation.now();
     poll();
     while (passed().compareTo(max) < 0 && (passed().compareTo(min) < 0 || !isSettled())) {
@@ -64,11 +64,11 @@ final class AgreementMonitor {
   }
 
   /** Returns the start of the current agreement, or empty if the nodes disagree. */
-  Optional<Duration> agreedAfter() {
+  public Optional<Duration> agreedAfter() {
     return agreedAfter;
   }
 
-  String lastDisagreement() {
+  public String lastDisagreement() {
     return lastDisagreement;
   }
 }
