@@ -223,7 +223,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   /**
    * Limits the service to some shards. Requests to other collections are {@code INVALID}.
    *
-   * @param table names the whole for an operator: {@code the lease table}
+   * @param table names the whole for an operator: {@code the catalog}
    * @param isLoadedAtOnce whether a state is built when its term starts, before any request
    */
   public ServiceBuilder<S> sharded(

@@ -188,9 +188,11 @@ final class ArchitectureTest {
   @Test
   void replicationNamesNeitherCachesNorLeases() throws IOException {
     try (Stream<Path> files = Files.walk(Checkout.root().resolve("replication/src/main/java"))) {
-      assertThat(files.filter(Files::isRegularFile))
-          .isNotEmpty()
-          .allSatisfy(file -> assertThat(FeatureNames.in(file)).isEmpty());
+      List<Path> sources = files.filter(Files::isRegularFile).toList();
+      assertThat(sources).isNotEmpty();
+      for (Path source : sources) {
+        assertThat(FeatureNames.in(source)).as(source.toString()).isEmpty();
+      }
     }
   }
 
