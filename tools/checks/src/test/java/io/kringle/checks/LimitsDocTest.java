@@ -24,7 +24,8 @@ final class LimitsDocTest {
   /** Creates a rejection, as opposed to comparing with one. */
   private static final Pattern REJECTS =
       Pattern.compile(
-          "(?<![=!]=\\s{1,40}[\\w.]{0,40})Kind\\.OVERLOADED|\\.overloaded\\(|new [\\w.]*Busy\\(");
+          "(?<![=!]=\\s{1,40}[\\w.]{0,40})(?<!hasFailed\\(Failure\\.)Kind\\.OVERLOADED"
+              + "|\\.overloaded\\(|new [\\w.]*Busy\\(");
 
   /** Transports and gateways reject in their own terms: by a rate, or with a text. */
   private static final Pattern REFUSES =
