@@ -15,7 +15,7 @@ public record GroupName(String topic, String group) {
   /**
    * Returns the name of the dead-letter topic: {@code dead-letters/GROUP/TOPIC}, with percent signs
    * and slashes in the group escaped as {@code %25} and {@code %2F} to keep it unique. If that is
-   * too long, the name is {@code dead-letters/} followed by the id of the group's ledger.
+   * too long, the name is {@code dead-letters/} followed by the group's id.
    */
   public String deadLetters() {
     String readable =
@@ -23,16 +23,11 @@ public record GroupName(String topic, String group) {
             + group.replace("%", "%25").replace("/", "%2F")
             + "/"
             + topic;
-    return Names.isName(readable) ? readable : KringleTopics.DEAD_LETTER_PREFIX + ledger();
+    return Names.isName(readable) ? readable : KringleTopics.DEAD_LETTER_PREFIX + id();
   }
 
-  /** Returns the name of the ledger that holds the group's offset. */
-  public LedgerName ledgerName() {
-    return LedgerName.of("", topic, group);
-  }
-
-  /** Returns the id of that ledger. */
-  public Id ledger() {
-    return ledgerName().id();
+  /** Returns the position of the group's offset in the ring. */
+  public Id id() {
+    return LedgerName.of("", topic, group).id();
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.replication;
 
 import io.kringle.Retention;
-import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
@@ -42,20 +41,6 @@ public interface Ledgers {
   void append(
       LedgerName ledger,
       Optional<String> once,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<Appended>> done);
-
-  /**
-   * Appends an item under exactly this number, for a caller that has read all earlier items.
-   *
-   * @param sequence must be positive
-   * @param done as above; or {@code REFUSED} if the number is not the next one, and nothing is
-   *     appended
-   */
-  void appendAt(
-      LedgerName ledger,
-      long sequence,
       Bytes payload,
       Duration timeout,
       Consumer<Result<Appended>> done);
@@ -144,15 +129,6 @@ public interface Ledgers {
 
     /** Called when this node has gained or lost the leadership of some ledgers. */
     void onLeadershipChanged();
-
-    /**
-     * Returns a check that must pass before the leader appends items; empty if they need none. If
-     * its result is false, the append fails with {@code REFUSED}; if it fails, the appender
-     * retries. Later appends may overtake one that is being checked.
-     */
-    default Optional<Async<Boolean>> validation(LedgerName ledger, List<Bytes> items) {
-      return Optional.empty();
-    }
   }
 
   /** The number of an appended item, and its number of subscribers at the leader. */

@@ -4,6 +4,8 @@ import io.kringle.GroupOptions;
 import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -15,6 +17,7 @@ public sealed interface GroupMessage extends Message {
    * A member's status, sent to the dispatcher after each change and as a heartbeat.
    *
    * @param member the member's number on its node
+   * @param serial rises with each report of the member, so that a copy is not applied again
    * @param startAfter the offset for a new group, or {@link #FROM_NOW}
    * @param leaving whether the member is leaving and returns its messages
    * @param epoch the topic's epoch, to which the following numbers refer
@@ -29,6 +32,7 @@ public sealed interface GroupMessage extends Message {
       GroupName name,
       Peer node,
       long member,
+      long serial,
       long startAfter,
       int concurrency,
       long ackTimeoutMillis,
@@ -40,7 +44,7 @@ public sealed interface GroupMessage extends Message {
       List<Long> returned,
       int attempts,
       long pauseMillis)
-      implements GroupMessage {
+      implements GroupMessage, LeaderRequest<ReportAck> {
     /** Starts a new group with the next published message. */
     public static final long FROM_NOW = -1;
 
@@ -60,6 +64,10 @@ public sealed interface GroupMessage extends Message {
       Ranges.millis("pauseMillis", pauseMillis);
     }
 
+    public Id collection() {
+      return ConsumerMessage.KIND.collection(name.id());
+    }
+
     private static List<Long> numbers(String name, List<Long> numbers) {
       numbers.forEach(number -> Ranges.number(name, number));
       return Ranges.atMost(name, MAX_NUMBERS, numbers);
@@ -67,10 +75,7 @@ public sealed interface GroupMessage extends Message {
   }
 
   /** Confirms the membership, and that the reported acknowledgements are committed. */
-  record ReportAck(Peer dispatcher) implements GroupMessage {}
-
-  /** The response of a node that is not the dispatcher. */
-  record Redirect(Peer dispatcher) implements GroupMessage {}
+  record ReportAck() implements GroupMessage {}
 
   /**
    * Delivers a message to a member.

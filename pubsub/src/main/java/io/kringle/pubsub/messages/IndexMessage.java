@@ -2,7 +2,6 @@ package io.kringle.pubsub.messages;
 
 import io.kringle.Names;
 import io.kringle.common.Ranges;
-import io.kringle.pubsub.GroupName;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.util.List;
@@ -56,16 +55,6 @@ public sealed interface IndexMessage extends Message {
   record IndexPage(List<IndexEntry> entries, String next) implements IndexMessage {
     public IndexPage {
       entries = List.copyOf(Ranges.atMost("entries", PAGE_SIZE, entries));
-    }
-  }
-
-  /** Asks the leader of a group's ledger for the number of members. */
-  record CountMembers(GroupName group) implements IndexMessage, LeaderRequest<MemberCount> {}
-
-  /** The response to {@link CountMembers}. */
-  record MemberCount(int members) implements IndexMessage {
-    public MemberCount {
-      Ranges.count("members", members);
     }
   }
 }

@@ -36,13 +36,15 @@ public final class TopicWireNumbers {
         .addCarried(224, IndexMessage.ReadConsumers.class)
         .addCarried(225, GroupMessage.Republish.class)
         .addCarried(226, GroupMessage.Republished.class)
+        .addCarried(227, ConsumerMessage.CommittedOffset.class)
+        .add(228, ConsumerMessage.FailedMessage.class)
         .add(229, TreeMessage.Branch.class)
         .addCarried(230, RingWideMessage.BroadcastRequest.class)
         .addCarried(231, RingWideMessage.BroadcastResponse.class)
         .add(232, RingWideMessage.Flood.class)
         .addCarried(233, GroupMessage.MemberReport.class)
         .addCarried(234, GroupMessage.ReportAck.class)
-        .addCarried(235, GroupMessage.Redirect.class)
+        .addCarried(235, ConsumerMessage.Holder.class)
         .addCarried(236, GroupMessage.Deliver.class)
         .addCarried(237, GroupMessage.DeliverAck.class)
         .add(238, GroupName.class)
@@ -51,7 +53,11 @@ public final class TopicWireNumbers {
         .addCarried(241, IndexMessage.IndexUpdated.class)
         .addCarried(242, IndexMessage.ReadIndex.class)
         .addCarried(243, IndexMessage.IndexPage.class)
-        .addCarried(244, IndexMessage.CountMembers.class)
-        .addCarried(245, IndexMessage.MemberCount.class);
+        .addCarried(244, ConsumerMessage.ReadConsumer.class)
+        .addCarried(245, ConsumerMessage.ConsumerState.class)
+        .addCarried(246, ConsumerMessage.Commit.class)
+        .addCarried(247, ConsumerMessage.CommitResult.class)
+        .addCarried(248, ConsumerMessage.DeleteConsumer.class)
+        .addCarried(249, ConsumerMessage.ConsumerDeleted.class);
   }
 }

@@ -173,16 +173,10 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * Tells the former holder of a durable subscription that it was taken over or deleted.
-   *
-   * @param term the sequence number of the ledger entry that did so
-   */
-  record TakenOver(String topic, String name, long term) implements TreeMessage {
+  /** Tells the former holder of a durable subscription that it was taken over or deleted. */
+  record TakenOver(String topic, long subscriber) implements TreeMessage {
     public TakenOver {
-      Names.check(name);
       Names.check(topic);
-      Ranges.number("term", term);
     }
   }
 

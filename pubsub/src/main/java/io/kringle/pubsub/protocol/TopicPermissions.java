@@ -11,12 +11,17 @@ import static io.kringle.ring.Requirement.rule;
 import static io.kringle.ring.Requirement.topic;
 
 import io.kringle.KringleTopics;
+import io.kringle.common.access.Role;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
+import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
@@ -32,7 +37,8 @@ public final class TopicPermissions {
     subscriptions(schema);
     anycasts(schema);
     index(schema);
-    LedgerPermissions.declare(schema);
+    ledgers(schema);
+    consumers(schema);
     schema
         .allowFromClients(
             GroupMessage.Republish.class, again -> topic(again.name().topic(), PUBLISH))
@@ -54,11 +60,49 @@ public final class TopicPermissions {
             (join, reason) -> new TreeMessage.JoinDenied(join.topic(), reason))
         .allowFromClients(TreeMessage.Adopt.class, adopt -> join(adopt.join()))
         .allowFromClients(TreeMessage.Refresh.class, refresh -> topic(refresh.topic(), READ, WORK))
-        .allowFromClients(TreeMessage.Leave.class, leave -> topic(leave.topic(), READ, WORK))
-        .allowFromClients(TreeMessage.TakenOver.class, notice -> topic(notice.topic(), WORK))
+        .allowFromClients(TreeMessage.Leave.class, leave -> topic(leave.topic(), READ, WORK));
+  }
+
+  private static void ledgers(Schema schema) {
+    schema
+        .allowFromClients(LedgerMessage.Add.class, add -> ledger(add.name(), PUBLISH))
+        .allowFromClients(
+            LedgerMessage.AddAll.class,
+            all -> Requirement.each(all.adds(), add -> ledger(add.name(), PUBLISH)))
+        .allowFromClients(LedgerMessage.Retain.class, retain -> ledger(retain.name(), ADMIN))
+        .allowFromClients(LedgerMessage.ReadLedger.class, read -> ledger(read.name(), READ, WORK))
+        .allowFromClients(
+            LedgerMessage.DescribeLedger.class, describe -> ledger(describe.name(), READ, MONITOR));
+  }
+
+  /** A topic has two ledgers: that of its messages, and that of their chunks. */
+  private static Requirement ledger(LedgerName name, Role... roles) {
+    String topic = name.parts().get(name.parts().size() - 1);
+    boolean isOfTopic = name.parts().size() == 1 || name.equals(MessageChunks.ledger(topic));
+    return topic(topic, roles).and(rule("for the ledger of a topic", sender -> isOfTopic));
+  }
+
+  /** The leader sends deliveries and notices to the node that a request names. */
+  private static void consumers(Schema schema) {
+    schema
         .allowFromClients(
             GroupMessage.MemberReport.class,
-            report -> Requirement.from(report.node()).and(topic(report.name().topic(), WORK)));
+            report ->
+                in(report.collection())
+                    .and(Requirement.from(report.node()))
+                    .and(topic(report.name().topic(), WORK)))
+        .allowFromClients(
+            ConsumerMessage.Commit.class,
+            commit -> Requirement.from(commit.node()).and(consumer(commit.consumer(), WORK)))
+        .allowFromClients(
+            ConsumerMessage.ReadConsumer.class,
+            read -> consumer(read.consumer(), READ, WORK, MONITOR))
+        .allowFromClients(
+            ConsumerMessage.DeleteConsumer.class, delete -> consumer(delete.consumer(), ADMIN));
+  }
+
+  private static Requirement consumer(IndexMessage.IndexEntry consumer, Role... roles) {
+    return in(ConsumerMessage.collection(consumer)).and(topic(consumer.topic(), roles));
   }
 
   private static Requirement join(TreeMessage.JoinTree join) {
@@ -96,12 +140,7 @@ public final class TopicPermissions {
             IndexMessage.ReadIndex.class, read -> in(TopicIndex.TOPICS).and(list(read.prefix())))
         .allowFromClients(
             IndexMessage.ReadConsumers.class,
-            read -> in(TopicIndex.CONSUMERS).and(topic(read.topic(), READ, MONITOR)))
-        .allowFromClients(
-            IndexMessage.CountMembers.class,
-            count ->
-                in(TopicIndex.collection(count.group()))
-                    .and(topic(count.group().topic(), READ, MONITOR)));
+            read -> in(TopicIndex.CONSUMERS).and(topic(read.topic(), READ, MONITOR)));
   }
 
   private static Requirement update(IndexMessage.UpdateIndex update) {

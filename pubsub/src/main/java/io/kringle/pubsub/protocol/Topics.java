@@ -18,6 +18,10 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
+import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
@@ -51,7 +55,6 @@ import io.kringle.pubsub.protocol.support.TopicsCounters;
 import io.kringle.pubsub.protocol.tree.TopicNode;
 import io.kringle.pubsub.protocol.tree.TopicTable;
 import io.kringle.pubsub.protocol.tree.TreeJoins;
-import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.service.ServiceHost;
@@ -108,7 +111,7 @@ public final class Topics implements TopicOperations {
       RingView ring,
       Routing routing,
       Ledgers ledgers,
-      LeaderMemory memory,
+      ServiceHost services,
       TopicsConfig config) {
     this.context =
         new TopicsContext(
@@ -116,12 +119,13 @@ public final class Topics implements TopicOperations {
             ring,
             routing,
             ledgers,
+            services,
             config,
             counters,
             new PageFetcher(ledgers, config.publishTimeout()),
             new MessageChunks(ledgers, config.publishTimeout()),
             new ChildSender(world),
-            new CachedPayloads(memory));
+            new CachedPayloads(services.memory()));
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
@@ -129,6 +133,7 @@ public final class Topics implements TopicOperations {
     this.numbers = world.random().nextLong() >>> 2;
     this.groups = new SharedGroups(context, this);
     this.acknowledgements = new DeferredCalls(world);
+    ConsumerLeader.start(context, groups, durables);
     joins.serve(routing);
     requests.serve(routing);
     context.payloads().onPressure(topics::shrinkCaches);
@@ -138,8 +143,8 @@ public final class Topics implements TopicOperations {
   }
 
   /** Creates the part that lists, describes and deletes topics. Call it at most once. */
-  public TopicAdmin createAdmin(ServiceHost services) {
-    return new TopicAdmin(context, this, services, groups::memberCount);
+  public TopicAdmin createAdmin() {
+    return new TopicAdmin(context, this);
   }
 
   @Override
@@ -148,7 +153,7 @@ public final class Topics implements TopicOperations {
       Subscriber subscriber,
       SubscribeOptions options,
       Consumer<Result<Subscription>> done) {
-    if (!isName(topic, done)) {
+    if (!isName(topic, done) || !isName(options.durable().orElse(topic), done)) {
       return;
     }
     TopicNode found = topics.findOrCreate(topic, FairShare.ANONYMOUS);
@@ -182,8 +187,12 @@ public final class Topics implements TopicOperations {
 
   @Override
   public void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done) {
-    if (isName(topic, done)) {
-      durables.forget(topic, name).start(result -> context.later(() -> done.accept(result)));
+    if (isName(topic, done) && isName(name, done)) {
+      IndexEntry consumer = new IndexEntry(Kind.DURABLE, topic, name);
+      context
+          .call(consumer, new DeleteConsumer(consumer))
+          .map(ConsumerDeleted::existed)
+          .start(done);
     }
   }
 

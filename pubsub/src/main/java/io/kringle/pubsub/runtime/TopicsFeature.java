@@ -54,11 +54,11 @@ public final class TopicsFeature implements Feature {
             context.ring(),
             context.routing(),
             context.ledgers(),
-            context.services().memory(),
+            context.services(),
             config);
     return new TopicsLayer(
         topics,
-        topics.createAdmin(context.services()),
+        topics.createAdmin(),
         new Broadcasts(
             context.world(),
             context.ring(),

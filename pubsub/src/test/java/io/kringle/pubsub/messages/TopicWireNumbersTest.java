@@ -52,7 +52,7 @@ class TopicWireNumbersTest {
         new TreeMessage.Leave(topic),
         new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY)),
         new TreeMessage.FetchRequest(topic, 1, peer, 1),
-        new TreeMessage.TakenOver(topic, "name", 1),
+        new TreeMessage.TakenOver(topic, 1),
         new TreeMessage.FetchResponse(topic, 1, List.of(), false));
   }
 
@@ -65,7 +65,8 @@ class TopicWireNumbersTest {
     expected.addAll(List.of(RingWideMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(GroupMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(IndexMessage.class.getPermittedSubclasses()));
-    expected.add(GroupName.class);
+    expected.addAll(List.of(ConsumerMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(GroupName.class, ConsumerMessage.FailedMessage.class));
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 200 && number <= 249);

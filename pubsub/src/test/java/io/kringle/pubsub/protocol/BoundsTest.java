@@ -123,6 +123,7 @@ class BoundsTest {
                   node.ring,
                   node.router,
                   new FakeLedgers(world, node.peer, cluster.ledgers),
+                  node.services,
                   TIGHT,
                   new TopicsCounters(),
                   new PageFetcher(

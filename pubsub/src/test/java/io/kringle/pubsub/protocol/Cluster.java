@@ -12,12 +12,17 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
+import io.kringle.fixtures.FakeCollections;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.protocol.ReplicationWireNumbers;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.ForwardingWorld;
@@ -43,6 +48,7 @@ import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,6 +68,7 @@ public final class Cluster {
   private final SplittableRandom random;
   private final Codec codec = new KryoCodec(schema());
   private final TopicsConfig config;
+  final FakeCollections.Shared collections;
   private long heapBytes = 512L << 20;
   public final FakeLedgers.Shared ledgers = new FakeLedgers.Shared(this::closestTo);
 
@@ -69,12 +76,15 @@ public final class Cluster {
     this.simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
     this.random = new SplittableRandom(seed);
     this.config = config;
+    this.collections = new FakeCollections.Shared(seed);
+    collections.leaders = id -> Optional.of(ownerOf(id).items);
   }
 
   public static Schema schema() {
     Schema schema = new Schema();
     RingWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
+    ReplicationWireNumbers.register(schema);
     TopicWireNumbers.register(schema);
     return schema;
   }
@@ -161,7 +171,11 @@ public final class Cluster {
 
   /** The live node that a dumb search finds closest. */
   public Node rootOf(String topic) {
-    Peer root = closestTo(Id.ofKey(topic));
+    return ownerOf(Id.ofKey(topic));
+  }
+
+  Node ownerOf(Id id) {
+    Peer root = closestTo(id);
     return nodes.stream().filter(node -> node.peer.equals(root)).findFirst().orElseThrow();
   }
 
@@ -198,6 +212,8 @@ public final class Cluster {
     public final Router router;
     final Topics topics;
     final LeaderMemory memory;
+    final FakeCollections items;
+    final ServiceHost services;
     final Broadcasts broadcasts;
     String token = FairShare.ANONYMOUS;
     final List<String> heard = new ArrayList<>();
@@ -218,9 +234,13 @@ public final class Cluster {
               return heapBytes;
             }
           };
-      this.memory = new LeaderMemory(sized);
+      this.items = new FakeCollections(sized, codec, collections);
+      collections.started(items);
+      this.services = new ServiceHost(sized, codec, ring, items);
+      this.memory = services.memory();
       this.topics =
-          new Topics(sized, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
+          new Topics(
+              sized, ring, router, new FakeLedgers(checked, peer, ledgers), services, config);
       this.broadcasts = new Broadcasts(sized, ring, router, () -> token);
       broadcasts.listen(message -> heard.add(message.payload().toUtf8()));
       assembled = true;
@@ -275,6 +295,13 @@ public final class Cluster {
       Worker worker = new Worker(this);
       topics.join(topic, group, worker, options, worker.joined);
       return worker;
+    }
+
+    <R extends Message> Outcome<R> call(Id consumer, LeaderRequest<R> request) {
+      Outcome<R> outcome = new Outcome<>();
+      services.client(ConsumerMessage.KIND).orElseThrow().call(consumer, request, outcome);
+      simulation.runUntil(() -> outcome.result != null, Duration.ofSeconds(15));
+      return outcome;
     }
 
     public Outcome<BroadcastReach> broadcast(String text) {

@@ -7,17 +7,14 @@ import io.kringle.GroupOptions;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Worker;
-import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.ring.Id;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -194,7 +191,7 @@ class DeadLetterTest {
   }
 
   private static Node dispatcher(Cluster cluster) {
-    Id ledger = NAME.ledger();
+    Id ledger = NAME.id();
     Node best = cluster.live().get(0);
     for (Node node : cluster.live()) {
       best = ledger.isCloserTo(node.peer.id(), best.peer.id()) ? node : best;
@@ -214,18 +211,5 @@ class DeadLetterTest {
             new GroupName("t", "g".repeat(1_024)).deadLetters());
     assertThat(names).doesNotHaveDuplicates().allMatch(Names::isName);
     assertThat(names.get(0)).isEqualTo("dead-letters/c/a/b");
-  }
-
-  @Test
-  void committedOffsetRoundTripsWithFailedMessages() {
-    SortedMap<Long, Integer> aside = new TreeMap<>();
-    aside.put(3L, 2);
-    aside.put(9L, 1);
-    CommittedOffset place = new CommittedOffset(7, List.of(9L), aside, false, 0);
-    assertThat(CommittedOffset.of(place.toBytes())).contains(place);
-    byte[] bytes = place.toBytes().array();
-    for (int length = 0; length < bytes.length; length++) {
-      assertThat(CommittedOffset.of(Bytes.of(Arrays.copyOf(bytes, length)))).isEmpty();
-    }
   }
 }

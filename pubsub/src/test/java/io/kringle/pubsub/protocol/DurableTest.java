@@ -5,19 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
-import io.kringle.pubsub.protocol.durable.DurableEntry;
-import io.kringle.pubsub.protocol.durable.DurableState;
-import io.kringle.replication.Ledgers;
-import io.kringle.ring.Endpoint;
-import io.kringle.ring.Id;
-import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -148,13 +143,17 @@ class DurableTest {
   void supersededSubscriberEndsEvenWithoutNotification() {
     for (boolean isBusy : List.of(true, false)) {
       Cluster cluster = Cluster.fixed(6, 5);
-      Node one = cluster.nodes.get(1);
-      Node two = cluster.nodes.get(2);
+      Node leader =
+          cluster.ownerOf(ConsumerMessage.collection(new IndexEntry(Kind.DURABLE, TOPIC, "mine")));
+      List<Node> others = cluster.nodes.stream().filter(node -> node != leader).toList();
+      Node one = others.get(1);
+      Node two = others.get(2);
       Taker first = one.subscribe(DURABLE).confirmed();
-      cluster.simulation.network().cut(two.peer.id(), one.peer.id());
+      cluster.simulation.network().cut(leader.peer.id(), one.peer.id());
       Taker second = two.subscribe(DURABLE).confirmed();
       cluster.run(1);
       assertThat(first.ends).isEmpty();
+      cluster.simulation.network().heal();
       if (isBusy) {
         publish(cluster, 5);
         cluster.run(20);
@@ -252,49 +251,5 @@ class DurableTest {
       assertThat(all.last()).isGreaterThan(published / 2);
       assertThat(acceptors.get(acceptors.size() - 1).ends).isEmpty();
     }
-  }
-
-  private static Ledgers.Item item(long sequence, long term, long offset, Peer holder) {
-    return new Ledgers.Item(sequence, new DurableEntry(term, offset, 0, holder).encode());
-  }
-
-  @Test
-  void ignoresUndecodableLedgerEntries() {
-    Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
-    List<Ledgers.Item> items = new ArrayList<>();
-    items.add(item(4, DurableEntry.ACQUIRE, 10, a));
-    for (String other :
-        List.of(
-            "",
-            "1 2",
-            "1 2 x 4 h:5",
-            "x 2 " + Id.ZERO + " 4 h:5 0",
-            "-1 2 " + Id.ZERO + " 4 h:5 0",
-            "1 -2 " + Id.ZERO + " 4 h:5 0",
-            "1 2 " + Id.ZERO + " 4 h 0")) {
-      items.add(new Ledgers.Item(5, Bytes.utf8(other)));
-    }
-    DurableState standing = DurableState.of(new Ledgers.Page(4, 5, items));
-    assertThat(standing).isEqualTo(new DurableState(5, 4, Optional.of(10L), 0, Optional.of(a)));
-  }
-
-  @Test
-  void derivesSubscriptionStateFromLedgerEntries() {
-    Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
-    Peer b = new Peer(Id.ZERO, new Endpoint("host", 2), 7);
-    assertThat(DurableEntry.of(new DurableEntry(3, 4, 5, a).encode()))
-        .contains(new DurableEntry(3, 4, 5, a));
-    List<Ledgers.Item> items = new ArrayList<>();
-    items.add(item(4, DurableEntry.ACQUIRE, 10, a));
-    items.add(item(5, DurableEntry.ACQUIRE, 10, b));
-    items.add(item(6, 4, 30, a));
-    items.add(item(7, 5, 20, b));
-    DurableState standing = DurableState.of(new Ledgers.Page(4, 7, items));
-    assertThat(standing).isEqualTo(new DurableState(7, 5, Optional.of(30L), 0, Optional.of(b)));
-    items.add(item(8, DurableEntry.ACQUIRE, DurableEntry.DELETED, a));
-    items.add(item(9, 5, 40, b));
-    standing = DurableState.of(new Ledgers.Page(4, 9, items));
-    assertThat(standing.offset()).isEmpty();
-    assertThat(standing.term()).isEqualTo(8);
   }
 }

@@ -177,23 +177,6 @@ public final class FakeLedgers implements Ledgers {
 
   private record Keyed(Id ledger, String key) {}
 
-  @Override
-  public void appendAt(
-      LedgerName ledger,
-      long sequence,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<Appended>> done) {
-    at(
-        ledger.id(),
-        payload,
-        leader ->
-            shared.size(ledger.id()) + 1 == sequence
-                ? Result.ok(leader.add(ledger.id(), payload))
-                : Result.failed(Failure.Kind.REFUSED, sequence + " is not next"),
-        done);
-  }
-
   private void at(
       Id ledger,
       Bytes payload,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.GroupOptions;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
+import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -21,7 +22,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
-import io.kringle.routing.ForwardHook;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,9 +107,9 @@ class GroupTest {
         .allSatisfy(worker -> assertThat(worker.sequences).isEqualTo(upTo(40)));
   }
 
-  /** The node that leads the group's ledger. */
+  /** The node that leads the group's offset. */
   private static Node dispatcher(Cluster cluster) {
-    Id ledger = new GroupName(TOPIC, GROUP).ledger();
+    Id ledger = new GroupName(TOPIC, GROUP).id();
     Node best = cluster.live().get(0);
     for (Node node : cluster.live()) {
       best = ledger.isCloserTo(node.peer.id(), best.peer.id()) ? node : best;
@@ -403,11 +404,13 @@ class GroupTest {
     int[] nodes = others(cluster, 1);
     Node node = cluster.nodes.get(nodes[0]);
     List<Long> numbers = new ArrayList<>();
-    node.router.onForward(
-        GroupMessage.MemberReport.class,
-        (delivery, report, next) -> {
-          numbers.add(report.member());
-          return ForwardHook.Decision.CONTINUE;
+    KryoCodec codec = new KryoCodec(Cluster.schema());
+    cluster.simulation.watch(
+        (now, from, to, message) -> {
+          if (message instanceof RoutingMessage.Hop hop
+              && codec.decode(hop.body().array()) instanceof GroupMessage.Deliver deliver) {
+            numbers.add(deliver.member());
+          }
         });
     Worker worker = join(cluster, nodes).get(0);
     publish(cluster, 3);

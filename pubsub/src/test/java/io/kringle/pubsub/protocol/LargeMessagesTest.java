@@ -14,7 +14,6 @@ import io.kringle.common.Failure;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
-import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.ring.Id;
@@ -203,8 +202,6 @@ class LargeMessagesTest {
     assertThat(MessageChunks.ledger("a").id())
         .isNotEqualTo(Id.ofKey("a"))
         .isNotEqualTo(MessageChunks.ledger("b").id());
-    assertThat(DurableSubscriptions.ledger("a", "b").id())
-        .isNotEqualTo(DurableSubscriptions.ledger("ab", "").id());
   }
 
   @Property(tries = 100)

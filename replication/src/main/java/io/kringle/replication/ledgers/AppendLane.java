@@ -79,8 +79,7 @@ final class AppendLane {
     List<Waiting> items = next();
     List<OpId> ops = items.stream().map(Waiting::op).toList();
     List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
-    LedgerMessage.Add add =
-        new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
+    LedgerMessage.Add add = new LedgerMessage.Add(ledger, ops, payloads, 0);
     String token = client.node.callers.ofRequest.apply(add);
     client.execute(
         ledger.id(),

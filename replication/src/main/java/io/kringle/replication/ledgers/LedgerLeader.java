@@ -192,14 +192,8 @@ public final class LedgerLeader implements LeaderDuty {
     List<OpId> ops = List.copyOf(operations.keySet());
     Entry entry =
         new Entry.AddItems(
-            replica.term(),
-            add.ledger(),
-            ops,
-            payloads,
-            add.at(),
-            now,
-            first,
-            replica.recoveries());
+            replica.term(), add.ledger(), ops, payloads, now, first, replica.recoveries());
+
     if (proposals.propose(entry, add.token(), operations)) {
       ledger.proposed(replica.log.last(), payloads.size(), bytes, first);
     }

@@ -1,13 +1,9 @@
 package io.kringle.replication.ledgers;
 
-import io.kringle.common.Async;
-import io.kringle.common.Bytes;
-import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Notifies the listeners of append-only logs in registration order, and sums their subscribers. */
 public final class LedgerListeners {
@@ -31,17 +27,6 @@ public final class LedgerListeners {
       audience += listener.audience(ledger);
     }
     return audience;
-  }
-
-  /** Returns the check of the listener to whose feature the ledger belongs, if it has one. */
-  public Optional<Async<Boolean>> validation(LedgerName ledger, List<Bytes> items) {
-    for (Ledgers.Listener listener : listeners) {
-      Optional<Async<Boolean>> check = listener.validation(ledger, items);
-      if (check.isPresent()) {
-        return check;
-      }
-    }
-    return Optional.empty();
   }
 
   public void onLeadershipChanged() {

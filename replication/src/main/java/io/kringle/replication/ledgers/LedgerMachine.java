@@ -71,9 +71,8 @@ public final class LedgerMachine implements StateMachine {
     if (found.isEmpty() || found.get().index() >= index) {
       return found.map(ahead -> Collections.nCopies(count, new ClientMessage.Dropped()));
     }
-    boolean isNext =
-        entry.at() == LedgerMessage.Add.ANYWHERE || entry.at() == found.get().last() + 1;
-    if (!found.get().hasNext(count) || !isNext) {
+
+    if (!found.get().hasNext(count)) {
       return Optional.of(Collections.nCopies(count, new DataReply.NotNext()));
     }
     return append(index, entry, found.get(), effects);

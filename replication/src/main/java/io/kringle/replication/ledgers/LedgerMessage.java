@@ -19,7 +19,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,17 +38,14 @@ public sealed interface LedgerMessage extends ClientMessage {
    * rejection, after which the origin retries all items.
    *
    * @param ops one operation id per payload
-   * @param at the required number of the first item, or {@link #ANYWHERE}
    * @param born a lower bound of the arc's log index at the first attempt of any item
    * @param token the {@linkplain Grant#label label} of the token for which a member sends it
    */
-  record Add(
-      LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born, String token)
+  record Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born, String token)
       implements LedgerMessage, ByName, Mutation, SentOnce {
-    public static final long ANYWHERE = 0;
 
     public Add {
-      Ranges.notNegative("an item number", at);
+
       Ranges.notNegative("an index", born);
       ops = List.copyOf(ops);
       payloads = List.copyOf(payloads);
@@ -58,23 +54,18 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
 
     /** Creates a request in the sender's own name. */
-    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long at, long born) {
-      this(name, ops, payloads, at, born, FairShare.ANONYMOUS);
+    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born) {
+      this(name, ops, payloads, born, FairShare.ANONYMOUS);
     }
 
     /** Returns this request in the name of a token. */
     public Add chargedTo(String label) {
-      return label.equals(token) ? this : new Add(name, ops, payloads, at, born, label);
+      return label.equals(token) ? this : new Add(name, ops, payloads, born, label);
     }
 
     @Override
     public Add bornAt(long applied) {
-      return new Add(name, ops, payloads, at, Math.max(born, applied), token);
-    }
-
-    /** Returns the reply that rejects all items for good. */
-    public Reply refusal() {
-      return new DataReply.WriteAllReply(Collections.nCopies(ops.size(), new NotNext()));
+      return new Add(name, ops, payloads, Math.max(born, applied), token);
     }
 
     /** Returns the size of the payloads. */

@@ -1,11 +1,9 @@
 package io.kringle.replication.ledgers;
 
-import io.kringle.common.Async;
 import io.kringle.common.Callbacks;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.OperationServer;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Adds ledgers to a node's replicas and leaders, and receives the requests for them. */
@@ -46,20 +44,7 @@ final class LedgerServer {
   private void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
     node.callers.claim(add.token());
     LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
-    Runnable append =
-        () ->
-            server
-                .leading(add.ledger(), LedgerLeader.class, reply)
-                .ifPresent(at -> at.add(charged, reply));
-    Optional<Async<Boolean>> check = listeners.validation(add.name(), add.payloads());
-    if (check.isEmpty()) {
-      append.run();
-    } else if (server.leading(add.ledger(), LedgerLeader.class, reply).isPresent()) {
-      Runnable refuse = () -> reply.accept(add.refusal());
-      Runnable accept = node.callers.bind(append);
-      Consumer<Boolean> decide = isValid -> (isValid ? accept : refuse).run();
-      check.get().start(it -> it.proceed(failed -> reply.accept(new ClientMessage.Busy()), decide));
-    }
+    server.leading(add.ledger(), LedgerLeader.class, reply).ifPresent(at -> at.add(charged, reply));
   }
 
   private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {

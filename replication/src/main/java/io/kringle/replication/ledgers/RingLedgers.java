@@ -18,7 +18,6 @@ import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -67,23 +66,7 @@ public final class RingLedgers implements Ledgers {
           operation,
           payload,
           timeout,
-          result -> done.accept(result.then(reply -> appended(LedgerMessage.Add.ANYWHERE, reply))));
-    }
-  }
-
-  @Override
-  public void appendAt(
-      LedgerName ledger,
-      long sequence,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<Appended>> done) {
-    if (isItem(payload, done)) {
-      client.execute(
-          ledger.id(),
-          new LedgerMessage.Add(ledger, List.of(nextOperation()), List.of(payload), sequence, 0),
-          timeout,
-          result -> done.accept(result.then(reply -> appended(sequence, onlyOne(reply)))));
+          result -> done.accept(result.then(RingLedgers::appended)));
     }
   }
 
@@ -100,21 +83,10 @@ public final class RingLedgers implements Ledgers {
     return fits;
   }
 
-  private static ClientMessage.Reply onlyOne(ClientMessage.Reply reply) {
-    return reply instanceof DataReply.WriteAllReply all && all.each().size() == 1
-        ? all.each().get(0)
-        : reply;
-  }
-
-  private static Result<Appended> appended(long at, ClientMessage.Reply reply) {
+  private static Result<Appended> appended(ClientMessage.Reply reply) {
     return reply instanceof DataReply.NotNext
         ? Result.failed(
-            Failure.Kind.REFUSED,
-            at == LedgerMessage.Add.ANYWHERE
-                ? "the leader of the ledger has rejected the item as invalid"
-                : "cannot append at sequence number "
-                    + at
-                    + ": it is not the next free number of the ledger (append-only log)")
+            Failure.Kind.REFUSED, "the ledger (append-only log) has used up its numbers")
         : OperationClient.as(
             DataReply.Added.class,
             added -> new Appended(added.sequence(), added.audience()),

@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.replication.Ledgers;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
@@ -107,9 +106,6 @@ public sealed interface DataReply extends ClientMessage.Reply {
     }
   }
 
-  /**
-   * Rejects an append without effect, because its required number is not the next one, or it has
-   * failed its {@linkplain Ledgers.Listener#validation validation}.
-   */
+  /** Rejects an append without effect, because its ledger has no next number. */
   record NotNext() implements DataReply, MutationReply {}
 }

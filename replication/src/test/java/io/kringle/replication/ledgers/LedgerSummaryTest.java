@@ -1,11 +1,9 @@
 package io.kringle.replication.ledgers;
 
-import static io.kringle.replication.protocol.Outcomes.kindOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
@@ -34,11 +32,6 @@ final class LedgerSummaryTest {
         ring.node()
             .<Retention>call(
                 done -> ledgers.trim(LEDGER, before, Retention.DEFAULT, Cluster.TIMEOUT, done)));
-  }
-
-  private Result<Ledgers.Appended> appendAt(long sequence) {
-    return ring.node()
-        .call(done -> ledgers.appendAt(LEDGER, sequence, ITEM, Cluster.TIMEOUT, done));
   }
 
   private long appendOnce(String key) {
@@ -72,14 +65,5 @@ final class LedgerSummaryTest {
     trim(2);
 
     assertThat(List.of(appendOnce("a"), appendOnce("b"))).containsExactly(3L, 2L);
-  }
-
-  @Test
-  void anItemWithANumberIsAppendedOnlyAsTheNext() {
-    assertThat(kindOf(appendAt(2))).isEqualTo(Failure.Kind.REFUSED);
-    assertThat(Outcomes.valueOf(appendAt(1)).sequence()).isOne();
-    assertThat(kindOf(appendAt(1))).isEqualTo(Failure.Kind.REFUSED);
-
-    assertThat(describe().last()).isOne();
   }
 }

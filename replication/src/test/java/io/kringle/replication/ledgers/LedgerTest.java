@@ -171,36 +171,6 @@ final class LedgerTest {
         .containsExactly(item(1, "one"), item(2, "two"), item(3, "three"));
   }
 
-  private Result<Appended> appendAt(long sequence, String payload) {
-    Cluster.Node at = anyNode();
-    return at.call(
-        answer ->
-            at.replication
-                .ledgers()
-                .appendAt(LEDGER_NAME, sequence, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
-  }
-
-  @Test
-  void conditionalAppendSucceedsOnlyAtExpectedSequenceNumber() {
-    grow(3);
-    retain(new Retention(2, 1_000, Duration.ofHours(1)));
-    assertThat(appendAt(1, "one")).isEqualTo(Result.ok(new Appended(1, 0)));
-    assertThat(appendAt(2, "two")).isEqualTo(Result.ok(new Appended(2, 0)));
-    for (long taken : List.of(1L, 2L, 4L, 2L, 1L)) {
-      Optional<Failure.Kind> kind =
-          appendAt(taken, "another")
-              .fold(done -> Optional.empty(), failure -> Optional.of(failure.kind()));
-      assertThat(kind).contains(Failure.Kind.REFUSED);
-    }
-    assertThat(read(anyNode(), 0))
-        .isEqualTo(new Page(1, 2, List.of(item(1, "one"), item(2, "two"))));
-    assertThat(append(anyNode(), "three")).isEqualTo(3);
-    assertThat(read(anyNode(), 0))
-        .as("those that were refused take nobody's room")
-        .isEqualTo(new Page(2, 3, List.of(item(2, "two"), item(3, "three"))));
-    settle();
-  }
-
   private Cluster.Node otherThan(Cluster.Node leader) {
     return cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
   }

@@ -9,7 +9,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import io.kringle.replication.ledgers.LedgerMachine;
-import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
@@ -154,7 +153,6 @@ final class DeterministicApplyTest {
             ledger,
             Collections.nCopies(count, op),
             Collections.nCopies(count, value),
-            random.nextBoolean() ? LedgerMessage.Add.ANYWHERE : number.getAsLong(),
             number.getAsLong(),
             number.getAsLong(),
             (int) number.getAsLong());

@@ -117,8 +117,7 @@ final class InvalidWriteTest {
     service
         .duty(LedgerLeader.class)
         .add(
-            new LedgerMessage.Add(
-                LedgerName.of("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),
+            new LedgerMessage.Add(LedgerName.of("k"), List.of(OP), List.of(large), 0),
             replies::add);
 
     assertThat(replies).hasSize(2).allMatch(ClientMessage.NotLeader.class::isInstance);

@@ -61,7 +61,6 @@ class LaterCallbackTest {
     calls.put("locate", done -> records.locate("a", TIMEOUT, done::accept));
     calls.put("append", done -> ledgers.append(LEDGER, small, TIMEOUT, done::accept));
     calls.put("append much", done -> ledgers.append(LEDGER, TOO_LARGE, TIMEOUT, done::accept));
-    calls.put("appendAt", done -> ledgers.appendAt(LEDGER, 7, small, TIMEOUT, done::accept));
     calls.put("page", done -> ledgers.read(LEDGER, 0, TIMEOUT, done::accept));
     calls.put("retain", done -> ledgers.retain(LEDGER, Retention.DEFAULT, TIMEOUT, done::accept));
     return calls;

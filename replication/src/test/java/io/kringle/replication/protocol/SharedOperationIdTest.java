@@ -24,7 +24,7 @@ final class SharedOperationIdTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     LedgerName ledger = LedgerName.of("ledger");
     OpId op = new OpId(1, 1);
-    LedgerMessage.Add add = new LedgerMessage.Add(ledger, List.of(op), List.of(Bytes.EMPTY), 0, 0);
+    LedgerMessage.Add add = new LedgerMessage.Add(ledger, List.of(op), List.of(Bytes.EMPTY), 0);
     List<Message> replies = new ArrayList<>();
 
     for (Cluster.Node node : cluster.live()) {

@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicSubscription;
-import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.node.permissions.GuardedRing.Liar;
-import io.kringle.pubsub.protocol.durable.DurableEntry;
-import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
-import io.kringle.replication.ledgers.LedgerMessage;
-import io.kringle.replication.messages.stored.OpId;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.Commit;
+import io.kringle.pubsub.messages.ConsumerMessage.CommitResult;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,30 +57,27 @@ class DurableOffsetsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "0, 3, 0, false",
-    "1, 3, 0, false",
-    "1, 3, 0, true",
-    "1, 3, 1, false",
-    "1, 1, 1, false"
-  })
+  @CsvSource({"false, 3, 0", "true, 3, 0", "true, 3, 1", "true, 1, 1"})
   void anOffsetOrEpochThatTheTopicHasNotReachedIsNotCommitted(
-      long term, long offset, int epoch, boolean isBatched) {
+      boolean isHolder, long offset, int epoch) {
     Kringle honest = ring.client(grant(WORK, TOPIC));
     consume(honest);
     publish(2);
     Liar liar = ring.liar(grant(WORK, TOPIC));
-    Bytes valid = new DurableEntry(term, 0, 0, liar.self).encode();
-    Bytes early = new DurableEntry(term, offset, epoch, liar.self).encode();
-    LedgerMessage.Add commit =
-        new LedgerMessage.Add(
-            DurableSubscriptions.ledger(TOPIC, NAME),
-            List.of(new OpId(1, 1), new OpId(1, 2)),
-            List.of(valid, early),
-            LedgerMessage.Add.ANYWHERE,
-            0);
+    IndexEntry consumer = new IndexEntry(Kind.DURABLE, TOPIC, NAME);
+    Id collection = ConsumerMessage.collection(consumer);
+    long holder =
+        liar.ask(collection, new ReadConsumer(consumer))
+            .fold(state -> ((ConsumerState) state).holder(), failure -> 0L);
+    if (isHolder) {
+      assertThat(liar.ask(collection, new Commit(TOPIC, NAME, liar.self, 7, holder, 0, 0)))
+          .isEqualTo(Result.ok(new CommitResult(7)));
+    }
 
-    liar.ask(isBatched ? new LedgerMessage.AddAll(List.of(commit)) : commit);
+    assertThat(
+            liar.ask(collection, new Commit(TOPIC, NAME, liar.self, 7, holder, offset, epoch))
+                .isOk())
+        .isFalse();
     publish(2);
 
     assertThat(consume(honest)).containsExactly(1L, 2L, 3L, 4L);

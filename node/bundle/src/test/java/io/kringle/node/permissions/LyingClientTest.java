@@ -41,13 +41,13 @@ import io.kringle.node.permissions.GuardedRing.Liar;
 import io.kringle.node.permissions.GuardedRing.Sent;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
-import io.kringle.pubsub.protocol.durable.DurableEntry;
-import io.kringle.pubsub.protocol.durable.DurableSubscription;
-import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.replication.Edit;
 import io.kringle.replication.LedgerName;
@@ -377,24 +377,22 @@ class LyingClientTest {
   }
 
   private static LedgerMessage.Add add(LedgerName ledger, Bytes item) {
-    return new LedgerMessage.Add(ledger, List.of(new OpId(1, 1)), List.of(item), 0, 0);
+    return new LedgerMessage.Add(ledger, List.of(new OpId(1, 1)), List.of(item), 0);
   }
 
   @Test
   void aConsumerNeitherPublishesNorDeletes() {
     Liar liar = ring.liar(grant(WORK, OWN));
-    LedgerName durable = DurableSubscriptions.ledger(OWN, "d");
+    IndexMessage.IndexEntry durable =
+        new IndexMessage.IndexEntry(IndexMessage.Kind.DURABLE, OWN, "d");
+    IndexMessage.IndexEntry secret =
+        new IndexMessage.IndexEntry(IndexMessage.Kind.DURABLE, "secret", OWN);
 
     assertDenied(liar.ask(add(LedgerName.of(OWN), Bytes.EMPTY)));
     assertDenied(liar.ask(add(MessageChunks.ledger(OWN), Bytes.EMPTY)));
-    assertDenied(liar.ask(add(new GroupName(OWN, "g").ledgerName(), Bytes.EMPTY)));
-    assertDenied(
-        liar.ask(add(durable, new DurableEntry(0, DurableEntry.DELETED, 0, liar.self).encode())));
-    assertDenied(
-        liar.ask(
-            new LedgerMessage.Retain(new OpId(1, 2), durable, DurableSubscription.RETENTION, 9)));
-    assertDenied(
-        liar.ask(new LedgerMessage.ReadLedger(DurableSubscriptions.ledger("secret", OWN), 0)));
+    assertDenied(liar.ask(ConsumerMessage.collection(durable), new DeleteConsumer(durable)));
+    assertDenied(liar.ask(ConsumerMessage.collection(secret), new ReadConsumer(secret)));
+    assertDenied(liar.ask(new LedgerMessage.ReadLedger(MessageChunks.ledger("secret"), 0)));
     assertDenied(
         liar.ask(
             new LedgerMessage.ReadLedger(

@@ -2,13 +2,10 @@ package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage;
-import io.kringle.pubsub.messages.IndexMessage.CountMembers;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
 import io.kringle.pubsub.messages.IndexMessage.IndexUpdated;
-import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.ItemPrefetcher;
@@ -24,7 +21,6 @@ import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 
 /**
  * Serves reads and updates of the index of topic and consumer names ({@link TopicIndex}), on the
@@ -36,14 +32,11 @@ record IndexLeader(ServiceContext context) implements ServiceState {
 
   private static final int FIRST_READ_BYTES = 2 << 10;
 
-  static ReplicatedService<IndexLeader> start(ServiceHost host, ToIntFunction<GroupName> members) {
+  static ReplicatedService<IndexLeader> start(ServiceHost host) {
     return ReplicatedService.of(TopicIndex.KIND, IndexLeader::new)
         .idempotent(UpdateIndex.class, IndexLeader::update)
         .query(ReadIndex.class, IndexLeader::page)
         .query(IndexMessage.ReadConsumers.class, (leader, read) -> leader.page(consumers(read)))
-        .query(
-            CountMembers.class,
-            (leader, count) -> Result.ok(new MemberCount(members.applyAsInt(count.group()))))
         .prefetch(context -> context.stored().page("", READ_BYTES), IndexLeader::prefetchItem)
         .describedAs(
             items ->

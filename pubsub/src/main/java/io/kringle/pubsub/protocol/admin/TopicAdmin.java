@@ -2,20 +2,13 @@ package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.Retention;
 import io.kringle.common.Async;
-import io.kringle.common.Failure;
-import io.kringle.common.Result;
-import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
-import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
-import io.kringle.replication.service.ServiceHost;
-import java.util.function.ToIntFunction;
 
 /**
  * Deletes topics, and gives access to the components that list and inspect them. Called within
@@ -26,21 +19,16 @@ import java.util.function.ToIntFunction;
  */
 public final class TopicAdmin {
   private final TopicsContext context;
-  private final TopicOperations topics;
   private final TopicIndex index;
   private final TopicInspector inspector;
   private final GroupLags lags;
   private final Republisher republisher;
 
-  /** Starts to serve the index; {@code members} counts the members of a group that is led here. */
-  public TopicAdmin(
-      TopicsContext context,
-      TopicOperations topics,
-      ServiceHost services,
-      ToIntFunction<GroupName> members) {
+  /** Starts to serve the index. */
+  public TopicAdmin(TopicsContext context, TopicOperations topics) {
     this.context = context;
-    this.topics = topics;
-    index = new TopicIndex(context, services, members);
+
+    index = new TopicIndex(context);
     inspector = new TopicInspector(context, index);
     lags = new GroupLags(context, index, inspector);
     republisher = new Republisher(context, topics, index);
@@ -102,51 +90,12 @@ public final class TopicAdmin {
 
   /** Deletes a durable subscription, or a group without members; reports whether it existed. */
   public Async<Boolean> deleteConsumer(IndexEntry entry) {
-    if (entry.kind() == Kind.DURABLE) {
-      return unregister(
-          entry, done -> topics.deleteSubscription(entry.topic(), entry.name(), done));
-    }
-    GroupName group = new GroupName(entry.topic(), entry.name());
-    // The offset is read first: a member that joins after the count commits a newer one.
     return context
-        .read(group.ledgerName(), 0)
+        .call(entry, new DeleteConsumer(entry))
         .then(
-            page ->
-                index
-                    .countMembers(group)
-                    .then(
-                        members ->
-                            members > 0
-                                ? Async.of(true)
-                                : unregister(entry, deleteOffset(group, page))));
-  }
-
-  private Async<Boolean> unregister(IndexEntry entry, Async<Boolean> deleteOffset) {
-    return deleteOffset.then(existed -> index.remove(entry).map(removed -> existed));
-  }
-
-  private Async<Boolean> deleteOffset(GroupName group, Ledgers.Page page) {
-    if (TopicInspector.latestOffset(page).isEmpty()) {
-      return Async.of(false);
-    }
-    return done ->
-        context
-            .ledgers()
-            .appendAt(
-                group.ledgerName(),
-                page.last() + 1,
-                CommittedOffset.DELETED,
-                context.ledgerTimeout(),
-                appended ->
-                    done.accept(
-                        appended.fold(
-                            item -> Result.ok(true), failure -> mayExist(group, failure))));
-  }
-
-  private static Result<Boolean> mayExist(GroupName group, Failure cause) {
-    return Result.failed(
-        Failure.Kind.UNAVAILABLE,
-        "consumer group '%s' may still exist; stop its consumers, then repeat the deletion (%s)"
-            .formatted(group.group(), cause.message()));
+            result ->
+                result.isKept()
+                    ? Async.of(true)
+                    : index.remove(entry).map(removed -> result.existed()));
   }
 }

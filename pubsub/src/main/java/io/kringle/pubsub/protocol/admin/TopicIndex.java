@@ -6,24 +6,20 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage;
-import io.kringle.pubsub.messages.IndexMessage.CountMembers;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
 import io.kringle.pubsub.messages.IndexMessage.IndexUpdated;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
 /**
  * Keeps a replicated index of the names of all topics and their consumers, so that they can be
@@ -53,14 +49,9 @@ public final class TopicIndex {
   /** The topics that are registered, or being registered. */
   private final Set<String> known = BoundedMap.newSet(MAX_REMEMBERED);
 
-  TopicIndex(TopicsContext context, ServiceHost host, ToIntFunction<GroupName> members) {
+  TopicIndex(TopicsContext context) {
     this.context = context;
-    this.service = IndexLeader.start(host, members);
-  }
-
-  /** Returns the collection next to a group's ledger, whose leader is the dispatcher. */
-  public static Id collection(GroupName group) {
-    return KIND.collection(group.ledger());
+    this.service = IndexLeader.start(context.services());
   }
 
   public static Id collection(IndexEntry entry) {
@@ -134,10 +125,6 @@ public final class TopicIndex {
 
   boolean leadsConsumers() {
     return service.term(CONSUMERS).isPresent();
-  }
-
-  Async<Integer> countMembers(GroupName group) {
-    return call(collection(group), new CountMembers(group)).map(MemberCount::members);
   }
 
   private <R extends Message> Async<R> call(Id collection, LeaderRequest<R> request) {

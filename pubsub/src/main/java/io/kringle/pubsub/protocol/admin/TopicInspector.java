@@ -4,23 +4,22 @@ import io.kringle.Retention;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
 import io.kringle.common.Async;
-import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
+import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.protocol.durable.DurableState;
-import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
-import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -140,47 +139,35 @@ public final class TopicInspector {
   }
 
   private Async<Optional<TopicStatus.Durable>> durable(IndexEntry entry, Summary messages) {
-    return context
-        .read(DurableSubscriptions.ledger(entry.topic(), entry.name()), 0)
-        .map(page -> durable(entry.name(), page, messages));
-  }
-
-  private static Optional<TopicStatus.Durable> durable(
-      String name, Ledgers.Page page, Summary messages) {
-    DurableState state = DurableState.of(page);
-    return state
-        .offset()
-        .map(offset -> Math.min(offset, messages.epochs().lastKeptOf(state.epoch())))
-        .map(offset -> new TopicStatus.Durable(name, offset, retainedAfter(offset, messages)));
+    return consumer(
+        entry,
+        messages,
+        (offset, members) ->
+            new TopicStatus.Durable(entry.name(), offset.low(), lag(offset, messages)));
   }
 
   private static long retainedAfter(long offset, Summary messages) {
     return Math.max(0, messages.last() - Math.max(offset, messages.first() - 1));
   }
 
-  /** Describes a group; empty if it has no committed offset. */
   Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
-    GroupName name = new GroupName(entry.topic(), entry.name());
+    return consumer(
+        entry,
+        messages,
+        (offset, members) ->
+            new TopicStatus.Group(entry.name(), offset.low(), lag(offset, messages), members));
+  }
+
+  /** Describes a consumer from its offset and its number of members; empty if it has no offset. */
+  private <T> Async<Optional<T>> consumer(
+      IndexEntry entry, Summary messages, BiFunction<CommittedOffset, Integer, T> status) {
     return context
-        .read(name.ledgerName(), 0)
-        .then(
-            page -> index.countMembers(name).map(members -> group(name, page, messages, members)));
-  }
-
-  private static Optional<TopicStatus.Group> group(
-      GroupName name, Ledgers.Page page, Summary messages, int members) {
-    return latestOffset(page)
-        .map(offset -> offset.in(messages.epochs()))
+        .call(entry, new ReadConsumer(entry))
         .map(
-            offset ->
-                new TopicStatus.Group(name.group(), offset.low(), lag(offset, messages), members));
-  }
-
-  /** A group's ledger retains so few offsets that they fit into one page. */
-  static Optional<CommittedOffset> latestOffset(Ledgers.Page page) {
-    return page.items().stream()
-        .reduce((older, newer) -> newer)
-        .flatMap(item -> CommittedOffset.of(item.payload()));
+            state ->
+                state
+                    .offset()
+                    .map(offset -> status.apply(offset.in(messages.epochs()), state.members())));
   }
 
   private static long lag(CommittedOffset offset, Summary messages) {
@@ -189,7 +176,8 @@ public final class TopicInspector {
             .filter(each -> each >= messages.first() && each <= messages.last())
             .count();
     long retried =
-        offset.aside().keySet().stream()
+        offset.aside().stream()
+            .map(FailedMessage::sequence)
             .filter(each -> each >= messages.first() && each <= offset.low())
             .count();
     return Math.max(0, retainedAfter(offset.low(), messages) - acknowledged) + retried;

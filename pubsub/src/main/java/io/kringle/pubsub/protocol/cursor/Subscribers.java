@@ -8,14 +8,15 @@ import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.pubsub.protocol.durable.DurableState;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -189,20 +190,20 @@ public final class Subscribers {
         Runnable take = () -> taking.take(() -> positioned(done));
         taking.find(
             stored -> {
-              if (from instanceof Start.Resume || stored.offset().isEmpty()) {
+              if (from instanceof Start.Resume || stored.isEmpty()) {
                 cursor.seek(from, epochOfStart(stored), last, take);
               } else {
-                Start after = new Start.After(stored.offset().get());
-                cursor.seek(after, OptionalInt.of(stored.epoch()), last, take);
+                Start after = new Start.After(stored.get().low());
+                cursor.seek(after, OptionalInt.of(stored.get().epoch()), last, take);
               }
             });
       }
     }
 
     /** A subscriber that resumes by number alone was last connected in the stored epoch. */
-    private OptionalInt epochOfStart(DurableState stored) {
-      return subscriber.epoch().isEmpty() && stored.offset().isPresent()
-          ? OptionalInt.of(stored.epoch())
+    private OptionalInt epochOfStart(Optional<CommittedOffset> stored) {
+      return subscriber.epoch().isEmpty() && stored.isPresent()
+          ? OptionalInt.of(stored.get().epoch())
           : subscriber.epoch();
     }
 

@@ -1,14 +1,16 @@
 package io.kringle.pubsub.protocol.durable;
 
-import io.kringle.Retention;
 import io.kringle.common.Failure;
-import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.pubsub.messages.TreeMessage.TakenOver;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.Commit;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.replication.LedgerName;
-import io.kringle.replication.Ledgers;
-import io.kringle.replication.Records;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,9 +28,9 @@ import java.util.function.LongSupplier;
  *   <li>The next subscriber, on any node, starts after the committed offset. After a crash, later
  *       messages are redelivered in order. Only messages that are no longer retained are lost, and
  *       they are reported.
- *   <li>The last subscriber to acquire the subscription holds it, and notifies the former holder.
- *       If that notice is lost, the former holder finds out at its next commit, or within {@value
- *       #POLL_INTERVAL} seconds if idle. Until then, both receive messages.
+ *   <li>The last subscriber to acquire the subscription holds it, and the former holder is
+ *       notified. If that notice is lost, the former holder finds out at its next commit, or within
+ *       {@value #POLL_INTERVAL} seconds if idle. Until then, both receive messages.
  * </ol>
  *
  * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
@@ -41,25 +43,17 @@ public final class DurableSubscription {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  /** Retains several entries, so that a former holder that writes again still sees the takeover. */
-  public static final Retention RETENTION = new Retention(8, 1 << 16, Records.MAX_TTL);
-
   private final TopicsContext context;
   private final DurableSubscriptions durables;
-  private final String topic;
-  private final String name;
-  private final LedgerName ledger;
+  private final IndexEntry consumer;
+  private final long subscriber;
   private final LongSupplier offset;
   private final IntSupplier epoch;
   private final Consumer<Failure> lost;
-  private DurableState found = new DurableState(0, 0, Optional.empty(), 0, Optional.empty());
   private Timer timer = Timer.NONE;
 
-  /** The sequence number of the acquiring entry; 0 before the acquisition. */
-  private long term;
-
-  /** The sequence number of the last known entry. */
-  private long seen;
+  /** The holder that this subscriber has last heard of. */
+  private long holder = ConsumerMessage.NOBODY;
 
   private long committed;
 
@@ -84,66 +78,52 @@ public final class DurableSubscription {
       Consumer<Failure> lost) {
     this.context = context;
     this.durables = durables;
-    this.topic = topic;
-    this.name = name;
-    this.ledger = DurableSubscriptions.ledger(topic, name);
+    this.consumer = new IndexEntry(Kind.DURABLE, topic, name);
+    this.subscriber = 1 + context.world().random().nextLong(Long.MAX_VALUE);
     this.offset = offset;
     this.epoch = epoch;
     this.lost = lost;
   }
 
-  LedgerName ledger() {
-    return ledger;
-  }
-
-  long term() {
-    return term;
-  }
-
   /** Reads the committed offset, retrying until it succeeds or this object is closed. */
-  public void find(Consumer<DurableState> then) {
-    read(
+  public void find(Consumer<Optional<CommittedOffset>> then) {
+    call(
+        new ReadConsumer(consumer),
         state -> {
-          found = state;
-          then.accept(state);
+          holder = state.holder();
+          then.accept(state.offset());
         },
-        () -> find(then));
+        () -> again(() -> find(then)));
   }
 
   /** Acquires the subscription, retrying until it succeeds or this object is closed. */
   public void take(Runnable taken) {
-    if (found.offset().isPresent()) {
-      append(taken);
-      return;
-    }
-    context
-        .retain(ledger, RETENTION)
-        .start(either(kept -> append(taken), () -> again(() -> take(taken))));
-  }
-
-  private void append(Runnable taken) {
-    if (isClosed) {
-      return;
-    }
-    long now = offset.getAsLong();
-    write(
-        new DurableEntry(DurableEntry.ACQUIRE, now, epoch.getAsInt(), context.self()),
-        sequence -> {
-          if (!isClosed) {
-            took(sequence, now);
+    Commit commit = request();
+    call(
+        commit,
+        result -> {
+          holder = result.holder();
+          if (holder == subscriber) {
+            committed = commit.offset();
+            durables.held.put(subscriber, this);
+            timer = context.after(TICK, this::tick);
             taken.run();
+          } else {
+            take(taken);
           }
         },
-        () -> again(() -> append(taken)));
+        () -> again(() -> take(taken)));
   }
 
-  private void took(long sequence, long at) {
-    term = sequence;
-    seen = sequence;
-    committed = at;
-    durables.hold(this);
-    found.holder().ifPresent(peer -> durables.notifyHolder(peer, new TakenOver(topic, name, term)));
-    timer = context.after(TICK, this::tick);
+  private Commit request() {
+    return new Commit(
+        consumer.topic(),
+        consumer.name(),
+        context.self(),
+        subscriber,
+        holder,
+        offset.getAsLong(),
+        epoch.getAsInt());
   }
 
   private void again(Runnable attempt) {
@@ -163,108 +143,73 @@ public final class DurableSubscription {
     }
   }
 
+  /** A commit of an unchanged offset writes nothing, and only asks for the holder. */
   private void tick() {
     timer = context.after(TICK, this::tick);
-    if (offset.getAsLong() != committed) {
+    if (offset.getAsLong() != committed || ++idleTicks >= POLL_INTERVAL) {
       commit();
-    } else if (++idleTicks >= POLL_INTERVAL) {
-      checkOwnership();
     }
   }
 
   private void commit() {
-    if (term == 0 || isWriting || isClosed) {
+    if (holder != subscriber || isWriting || isClosed) {
       return;
     }
     isWriting = true;
     idleTicks = 0;
-    long now = offset.getAsLong();
-    write(
-        new DurableEntry(term, now, epoch.getAsInt(), context.self()),
-        sequence -> {
+    Commit commit = request();
+    call(
+        commit,
+        result -> {
           isWriting = false;
-          committed = now;
-          boolean wasAlone = sequence == seen + 1;
-          seen = sequence;
-          if (!wasAlone && !isClosed) {
-            checkOwnership();
+          committed = commit.offset();
+          if (result.holder() != subscriber) {
+            lose();
           }
         },
         () -> isWriting = false);
   }
 
-  private void checkOwnership() {
-    idleTicks = 0;
-    read(
-        state -> {
-          seen = Math.max(seen, state.last());
-          if (state.offset().isEmpty() || state.term() > term) {
-            lose();
-          }
-        },
-        () -> {});
-  }
-
-  /** Handles a takeover by the entry with this sequence number. */
-  void takenOver(long by) {
-    if (by > term && !isClosed) {
-      lose();
-    }
-  }
-
-  private void lose() {
+  void lose() {
     stop();
     String reason =
         "the durable subscription '%s' to '%s' was taken over by another subscriber, or deleted";
-    lost.accept(Failure.of(Failure.Kind.REFUSED, reason.formatted(name, topic)));
+    lost.accept(
+        Failure.of(Failure.Kind.REFUSED, reason.formatted(consumer.name(), consumer.topic())));
   }
 
   private void stop() {
     isClosed = true;
-    durables.letGo(this);
+    durables.held.remove(subscriber);
     timer.cancel();
   }
 
   /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
   public void close(Runnable done) {
-    boolean isToWrite = !isClosed && term != 0 && offset.getAsLong() != committed;
-    DurableEntry last =
-        new DurableEntry(term, offset.getAsLong(), epoch.getAsInt(), context.self());
-    stop();
-    if (isToWrite) {
-      write(last, sequence -> done.run(), done);
+    if (!isClosed && holder == subscriber && offset.getAsLong() != committed) {
+      context.call(consumer, request()).start(result -> done.run());
     } else {
       context.later(done);
     }
+    stop();
   }
 
-  private void read(Consumer<DurableState> then, Runnable otherwise) {
+  /** Sends a request. Its result is ignored once this object is closed, which a denial does. */
+  private <R extends Message> void call(
+      LeaderRequest<R> request, Consumer<R> then, Runnable otherwise) {
     context
-        .read(ledger, 0)
-        .map(DurableState::of)
+        .call(consumer, request)
         .start(
-            state -> {
-              if (!isClosed) {
-                either(then, () -> again(otherwise)).accept(state);
+            result -> {
+              if (isClosed) {
+                return;
+              }
+              if (result.denial().isPresent()) {
+                stop();
+                lost.accept(result.denial().get());
+              } else {
+                result.proceed(failed -> otherwise.run(), then);
               }
             });
-  }
-
-  private void write(DurableEntry entry, Consumer<Long> then, Runnable otherwise) {
-    context
-        .append(ledger, entry.encode())
-        .map(Ledgers.Appended::sequence)
-        .start(either(then, otherwise));
-  }
-
-  private <T> Consumer<Result<T>> either(Consumer<T> then, Runnable otherwise) {
-    return result -> {
-      if (result.denial().isPresent() && !isClosed) {
-        stop();
-        lost.accept(result.denial().get());
-      } else {
-        result.proceed(failed -> otherwise.run(), then);
-      }
-    };
   }
 }

@@ -12,6 +12,7 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
@@ -22,11 +23,11 @@ import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
 import io.kringle.pubsub.protocol.support.RelaySubscriber;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.service.OpenRequest;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
-import io.kringle.routing.Responder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
 
 /**
  * Delivers each message of a topic to one member of a consumer group. It runs on the leader of the
- * group's ledger, and receives the messages as a subscriber of the topic.
+ * group's offset, and receives the messages as a subscriber of the topic.
  *
  * <p>Invariants:
  *
@@ -52,7 +53,7 @@ import org.slf4j.Logger;
  *       it.
  * </ul>
  */
-final class GroupDispatcher implements RelaySubscriber {
+public final class GroupDispatcher implements RelaySubscriber {
   private static final Logger LOG = Logs.get(GroupDispatcher.class);
 
   /** The delay before a failed read or dead-letter publish is retried. */
@@ -61,17 +62,19 @@ final class GroupDispatcher implements RelaySubscriber {
   /** The time for which a member may be silent. */
   private static final Duration LEASE = TopicsConfig.BEAT.multipliedBy(4);
 
+  private static final Failure ENDED =
+      Failure.of(Failure.Kind.UNAVAILABLE, "the consumer group is starting again; retry");
+
   private final TopicsContext context;
+  private final ServiceContext service;
+  private final Consumer<GroupDispatcher> onEnd;
   private final TopicOperations topics;
   private final GroupName name;
   private final int window;
-  private final GroupLedger ledger;
+  private final GroupProgress progress;
   private final GroupMembers members;
   private final PendingMessages pending;
   private final DeadLetterTopic deadLetters;
-
-  /** The reports that arrived before the group's offset was known. */
-  private final List<Runnable> early = new ArrayList<>();
 
   private @Nullable Subscription subscription;
 
@@ -83,46 +86,41 @@ final class GroupDispatcher implements RelaySubscriber {
   private boolean hasEnded;
   private long dispatchFrom;
 
-  GroupDispatcher(TopicsContext context, TopicOperations topics, GroupName name, int window) {
+  GroupDispatcher(
+      TopicsContext context,
+      ServiceContext service,
+      TopicOperations topics,
+      GroupName name,
+      int window,
+      Consumer<GroupDispatcher> onEnd) {
+    this.service = service;
+    this.onEnd = onEnd;
     this.window = window;
     this.context = context;
     this.topics = topics;
     this.name = name;
-    this.ledger = new GroupLedger(context, name);
+    this.progress = new GroupProgress(service);
     this.members = new GroupMembers(context);
-    this.pending = new PendingMessages(ledger, members, context.payloads());
+    this.pending = new PendingMessages(progress, members, context.payloads());
     this.deadLetters = new DeadLetterTopic(context, topics, name);
     this.dispatchFrom = context.world().now();
   }
 
-  /** Returns the maximum number of messages that it reads ahead. */
-  int window() {
-    return window;
-  }
-
   /** Resumes from the committed offset, or creates the group with the given one. */
-  void begin(long startAfter) {
-    if (!(ledger.read() instanceof Result.Ok<Optional<CommittedOffset>> read)) {
-      end();
-    } else if (read.value().isEmpty()) {
-      ledger.create(created -> subscribe(created, startAfter, true));
-    } else {
-      Duration grace = read.value().get().isQuiet() ? Duration.ZERO : LEASE;
-      dispatchFrom = context.world().now() + grace.toNanos();
-      storedEpoch = OptionalInt.of(ledger.epoch());
-      subscribe(read, ledger.low(), false);
+  public void begin(Optional<CommittedOffset> committed, long startAfter) {
+    long after = startAfter;
+    if (committed.isPresent()) {
+      progress.restore(committed.get());
+      dispatchFrom += committed.get().isQuiet() ? 0 : LEASE.toNanos();
+      storedEpoch = OptionalInt.of(committed.get().epoch());
+      after = progress.low();
     }
-  }
-
-  private void subscribe(Result<?> prepared, long after, boolean isNew) {
-    if (!prepared.isOk() || hasEnded) {
-      end();
-      return;
-    }
+    service.after(TopicsConfig.BEAT, this::tick);
     Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
         SubscribeOptions.DEFAULT.from(start).buffer(window, PendingMessages.MAX_BYTES);
-    topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
+    topics.subscribe(
+        name.topic(), this, options, result -> subscribed(result, committed.isEmpty()));
   }
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
@@ -133,29 +131,23 @@ final class GroupDispatcher implements RelaySubscriber {
     } else {
       subscription = ok.value();
       if (isNew) {
-        ledger.begin(ok.value().next() - 1);
+        progress.begin(ok.value().next() - 1);
       }
-      ledger.aside().headMap(ledger.low() + 1).forEach(pending::restore);
-      ledger.reopen();
-      ledger.write(false, this::opened);
+      progress.aside().headMap(progress.low() + 1).forEach(pending::restore);
+
+      progress.write(this::opened);
     }
   }
 
-  private void opened(Result<Long> written) {
-    if (!written.isOk()) {
+  private void opened(Optional<Failure> refusal) {
+    if (refusal.isPresent()) {
       end();
     } else if (!hasEnded) {
       isOpen = true;
-      replayEarlyReports();
+      service.wake(this);
       long wait = Math.max(0, dispatchFrom - context.world().now());
-      context.after(Duration.ofNanos(wait), this::dispatch);
+      service.after(Duration.ofNanos(wait), this::dispatch);
     }
-  }
-
-  private void replayEarlyReports() {
-    List<Runnable> reports = List.copyOf(early);
-    early.clear();
-    reports.forEach(Runnable::run);
   }
 
   @Override
@@ -168,7 +160,7 @@ final class GroupDispatcher implements RelaySubscriber {
   public void entered(LedgerEpochs latest) {
     if (subscription == null) {
       epochs = latest;
-      ledger.enter(latest);
+      progress.enter(latest);
     } else {
       end();
     }
@@ -183,7 +175,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void received(Event event, Runnable done) {
-    if (hasEnded || ledger.isDone(event.sequence())) {
+    if (hasEnded || progress.isDone(event.sequence())) {
       done.run();
     } else {
       pending.add(event.sequence(), event.payload(), done);
@@ -193,7 +185,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void missed(MissedMessages missed) {
-    ledger.skip(missed.from(), missed.from() + missed.count() - 1);
+    progress.skip(missed.from(), missed.from() + missed.count() - 1);
   }
 
   @Override
@@ -202,31 +194,25 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** Applies a member's report, and responds once the result is committed. */
-  void report(MemberReport report, Responder responder) {
-    if (hasEnded || !isOpen && early.size() >= context.config().maxPending()) {
-      reject(responder);
+  public void report(MemberReport report, OpenRequest<ReportAck> open) {
+    if (hasEnded) {
+      open.complete(Result.failed(ENDED));
     } else if (!isOpen) {
-      early.add(() -> report(report, responder));
+      open.hold(this, () -> report(report, open));
     } else if (members.isFullFor(report)) {
-      responder.fail(
-          Failure.Kind.OVERLOADED,
-          name + " already has the maximum number of members for a consumer group");
+      String reason = name + " already has the maximum number of members for a consumer group";
+      open.complete(Result.failed(Failure.Kind.OVERLOADED, reason));
     } else {
-      apply(report, members.heard(report));
-      ledger.write(false, written -> confirm(written, responder));
+      members.heard(report).ifPresent(member -> apply(report, member));
+      progress.write(refusal -> confirm(refusal, open));
       dispatch();
     }
-  }
-
-  private void reject(Responder responder) {
-    String reason = context.self() + " does not lead consumer group " + name + " now; try again";
-    responder.fail(Failure.Kind.UNAVAILABLE, reason);
   }
 
   private void apply(MemberReport report, Member member) {
     for (long sequence : stillValid(report.done(), report)) {
       member.inFlight().remove(sequence);
-      if (ledger.done(sequence)) {
+      if (progress.done(sequence)) {
         pending.remove(sequence);
       }
     }
@@ -257,12 +243,12 @@ final class GroupDispatcher implements RelaySubscriber {
     return sequences.stream().filter(sequence -> sequence <= kept).toList();
   }
 
-  private void confirm(Result<Long> written, Responder responder) {
-    if (written.isOk()) {
-      responder.reply(new ReportAck(context.self()));
+  private void confirm(Optional<Failure> refusal, OpenRequest<ReportAck> open) {
+    if (refusal.isEmpty()) {
+      open.respondNow(new ReportAck());
       dispatch();
     } else {
-      reject(responder);
+      open.complete(Result.failed(refusal.get()));
     }
   }
 
@@ -270,7 +256,7 @@ final class GroupDispatcher implements RelaySubscriber {
   private void failed(Member member, long sequence) {
     Pending message = pending.revoke(sequence, member).orElse(null);
     if (message != null) {
-      if (ledger.setAside(sequence, ++message.failures)) {
+      if (progress.setAside(sequence, ++message.failures)) {
         pending.setAside(message);
       }
       long mean = member.pauseMillis(message.failures);
@@ -280,7 +266,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   private void delay(Pending message, Duration delay) {
     message.notBefore = context.world().now() + delay.toNanos();
-    context.after(delay, this::dispatch);
+    service.after(delay, this::dispatch);
   }
 
   /** Removes a lost member. Its messages count as failed, because one may have been the cause. */
@@ -292,11 +278,11 @@ final class GroupDispatcher implements RelaySubscriber {
   /** Delivers messages in the order of the topic, while members have capacity. */
   private void dispatch() {
     long now = context.world().now();
-    if (!isOpen || hasEnded || now - dispatchFrom < 0 || ledger.isStale()) {
+    if (!isOpen || hasEnded || now - dispatchFrom < 0) {
       return;
     }
     for (Pending message : pending.all()) {
-      if (!ledger.isInWindow(message.sequence)) {
+      if (!progress.isInWindow(message.sequence)) {
         return;
       }
       if (message.holder == null && !message.isBusy && now - message.notBefore >= 0) {
@@ -376,9 +362,9 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   private void skip(Pending message) {
-    ledger.done(message.sequence);
+    progress.done(message.sequence);
     pending.remove(message.sequence);
-    ledger.write(false, written -> dispatch());
+    progress.write(written -> dispatch());
   }
 
   /** Removes a member that is unreachable or does not know that it is a member. */
@@ -395,30 +381,39 @@ final class GroupDispatcher implements RelaySubscriber {
     pending.shrinkCache();
   }
 
-  int memberCount() {
-    return hasEnded ? 0 : members.size() + early.size();
+  /** Returns the number of members. Until the group is open, that is the one that has begun it. */
+  public int memberCount() {
+    if (hasEnded) {
+      return 0;
+    }
+    return isOpen ? members.size() : 1;
   }
 
-  /** Checks all timeouts. Returns false if this dispatcher has ended. */
-  boolean tick() {
-    if (!hasEnded && ledger.isStale()) {
-      end();
-    }
+  public boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** Checks all timeouts. */
+  private void tick() {
     if (!hasEnded && isOpen) {
       members.silent(LEASE).forEach(this::remove);
       members.overdue(this::failed);
       if (members.isEmpty()) {
-        ledger.write(true, written -> {});
+        progress.writeLast();
         end();
-      } else {
-        dispatch();
       }
     }
-    return !hasEnded;
+    if (!hasEnded) {
+      service.after(TopicsConfig.BEAT, this::tick);
+      dispatch();
+    }
   }
 
   /** Stops dispatching. The members then look for the next dispatcher. */
-  private void end() {
+  public void end() {
+    if (hasEnded) {
+      return;
+    }
     hasEnded = true;
     Subscription ending = subscription;
     subscription = null;
@@ -426,11 +421,13 @@ final class GroupDispatcher implements RelaySubscriber {
       ending.cancel(() -> {});
     }
     pending.clear();
-    replayEarlyReports();
+    progress.close(ENDED);
+    service.wake(this);
+    onEnd.accept(this);
   }
 
   void checkInvariants() {
-    ledger.checkInvariants();
+    progress.checkInvariants();
     pending.checkInvariants();
   }
 }

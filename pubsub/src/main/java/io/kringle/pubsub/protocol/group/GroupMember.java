@@ -15,14 +15,10 @@ import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
-import io.kringle.pubsub.messages.GroupMessage.Redirect;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
-import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
-import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -76,7 +72,7 @@ final class GroupMember implements Membership {
   /** The topic's epochs. All numbers above refer to the latest. */
   private LedgerEpochs epochs = LedgerEpochs.NONE;
 
-  private Optional<Peer> dispatcher = Optional.empty();
+  private long reports;
   private @Nullable Consumer<Result<Membership>> confirmed;
   private Timer timeout = Timer.NONE;
   private Timer next = Timer.NONE;
@@ -264,6 +260,7 @@ final class GroupMember implements Membership {
             name,
             context.self(),
             number,
+            ++reports,
             startAfter(),
             options.concurrency(),
             options.ackTimeout().toMillis(),
@@ -275,13 +272,9 @@ final class GroupMember implements Membership {
             List.copyOf(returned),
             options.maxAttempts(),
             options.retryDelay().toMillis());
-    AskOptions within = new AskOptions(TIMEOUT, Duration.ofSeconds(1));
-    Consumer<Result<Message>> answered = answer -> answered(report, answer);
-    if (dispatcher.isPresent()) {
-      context.routing().ask(dispatcher.get(), report, within, answered);
-    } else {
-      context.routing().ask(name.ledger(), report, within, answered);
-    }
+    context
+        .consumers()
+        .call(report.collection(), report, TIMEOUT, answer -> answered(report, answer));
   }
 
   private List<Long> restartDelayed() {
@@ -303,22 +296,16 @@ final class GroupMember implements Membership {
     return start instanceof SubscribeOptions.Start.Oldest ? 0 : MemberReport.FROM_NOW;
   }
 
-  private void answered(MemberReport report, Result<Message> answer) {
+  private void answered(MemberReport report, Result<ReportAck> answer) {
     isReporting = false;
     if (hasEnded) {
       return;
     }
     Duration pause = RETRY_DELAY;
-    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ReportAck reported) {
-      dispatcher = Optional.of(reported.dispatcher());
+    if (answer.isOk()) {
       recorded(report);
       pause = isNews ? Duration.ZERO : TopicsConfig.BEAT;
-    } else if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Redirect other) {
-      boolean isNew = !dispatcher.equals(Optional.of(other.dispatcher()));
-      dispatcher = isNew ? Optional.of(other.dispatcher()) : Optional.empty();
-      pause = isNew ? Duration.ZERO : RETRY_DELAY;
     } else {
-      dispatcher = Optional.empty();
       answer.denial().ifPresent(this::giveUp);
     }
     if (!hasEnded) {

@@ -46,16 +46,21 @@ final class GroupMembers {
     return new Key(report.node().id(), report.member());
   }
 
-  Member heard(MemberReport report) {
+  /** Returns the sender of a report; empty if this report or a later one has arrived before. */
+  Optional<Member> heard(MemberReport report) {
     Key key = key(report);
     Member member = members.computeIfAbsent(key, unused -> new Member(key));
+    if (member.node != null && report.serial() <= member.serial) {
+      return Optional.empty();
+    }
+    member.serial = report.serial();
     member.node = report.node();
     member.concurrency = report.concurrency();
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
     member.attempts = report.attempts();
     member.pauseMillis = report.pauseMillis();
     member.lastSeen = context.world().now();
-    return member;
+    return Optional.of(member);
   }
 
   void remove(Member member) {
@@ -123,6 +128,7 @@ final class GroupMembers {
     private int attempts;
     private long pauseMillis;
     private long lastSeen;
+    private long serial;
 
     private Member(Key key) {
       this.key = key;

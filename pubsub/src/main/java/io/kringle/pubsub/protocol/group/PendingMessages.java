@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.group;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Invariant;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the unacknowledged messages of a consumer group, and the member that holds each.
  *
- * <p>Invariant: it has every received, unacknowledged message above {@link GroupLedger#low}, and
+ * <p>Invariant: it has every received, unacknowledged message above {@link GroupProgress#low}, and
  * every message that is set aside. The former are at most {@link CommittedOffset#WINDOW} messages
  * and {@value #MAX_BYTES} bytes, or a single message. The latter are at most {@link
  * CommittedOffset#MAX_ASIDE} messages and as many bytes.
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingMessages {
   static final int MAX_BYTES = 4 << 20;
 
-  private final GroupLedger ledger;
+  private final GroupProgress progress;
   private final GroupMembers members;
   private final CachedPayloads payloads;
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
@@ -57,9 +58,9 @@ final class PendingMessages {
     }
   }
 
-  PendingMessages(GroupLedger ledger, GroupMembers members, CachedPayloads payloads) {
+  PendingMessages(GroupProgress progress, GroupMembers members, CachedPayloads payloads) {
     this.payloads = payloads;
-    this.ledger = ledger;
+    this.progress = progress;
     this.members = members;
   }
 
@@ -100,7 +101,7 @@ final class PendingMessages {
   }
 
   void add(long sequence, Bytes payload, Runnable release) {
-    int failures = ledger.aside().getOrDefault(sequence, 0);
+    int failures = progress.aside().getOrDefault(sequence, 0);
     Pending message = new Pending(sequence, release, failures);
     message.holder = members.holderOf(sequence);
     put(message);
@@ -130,7 +131,7 @@ final class PendingMessages {
   void claim(long sequence, Member member, long now) {
     Pending message = messages.get(sequence);
     boolean isFree = message == null || message.holder == null && message.lastHolder == null;
-    if (isFree && !ledger.isDone(sequence) && members.holderOf(sequence) == null) {
+    if (isFree && !progress.isDone(sequence) && members.holderOf(sequence) == null) {
       member.inFlight().put(sequence, now);
       if (message != null) {
         message.holder = member;
@@ -171,7 +172,7 @@ final class PendingMessages {
   void checkInvariants() {
     for (Pending message : messages.values()) {
       long sequence = message.sequence;
-      Invariant.holds(!ledger.isDone(sequence), "a pending message is acknowledged", sequence);
+      Invariant.holds(!progress.isDone(sequence), "a pending message is acknowledged", sequence);
       boolean isHeld = message.holder == null || message.holder.inFlight().containsKey(sequence);
       Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
     }

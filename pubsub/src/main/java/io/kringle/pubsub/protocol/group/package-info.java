@@ -1,5 +1,5 @@
 /**
- * Consumer groups: the dispatcher, which runs on the leader of the group's ledger, and the members.
+ * Consumer groups: the dispatcher, which runs on the leader of the group's offset, and the members.
  */
 @NullMarked
 package io.kringle.pubsub.protocol.group;

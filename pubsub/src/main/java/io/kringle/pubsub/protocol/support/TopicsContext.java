@@ -2,16 +2,21 @@ package io.kringle.pubsub.protocol.support;
 
 import io.kringle.Retention;
 import io.kringle.common.Async;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.common.access.Grant;
 import io.kringle.common.io.Logs;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -27,6 +32,7 @@ public record TopicsContext(
     RingView ring,
     Routing routing,
     Ledgers ledgers,
+    ServiceHost services,
     TopicsConfig config,
     TopicsCounters counters,
     PageFetcher pages,
@@ -89,8 +95,15 @@ public record TopicsContext(
     return done -> ledgers.read(ledger, after, ledgerTimeout(), done);
   }
 
-  public Async<Ledgers.Appended> append(LedgerName ledger, Bytes item) {
-    return done -> ledgers.append(ledger, item, ledgerTimeout(), done);
+  /** Returns the client of the service that keeps the offsets of consumers. */
+  public ServiceClient consumers() {
+    return services.client(ConsumerMessage.KIND).orElseThrow();
+  }
+
+  /** Sends a request to the node that keeps the offset of a consumer. */
+  public <R extends Message> Async<R> call(IndexEntry consumer, LeaderRequest<R> request) {
+    return done ->
+        consumers().call(ConsumerMessage.collection(consumer), request, ledgerTimeout(), done);
   }
 
   public Async<Retention> retain(LedgerName ledger, Retention retention) {

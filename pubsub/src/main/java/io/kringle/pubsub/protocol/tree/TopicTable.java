@@ -1,15 +1,11 @@
 package io.kringle.pubsub.protocol.tree;
 
-import io.kringle.common.Async;
-import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.TopicsConfig;
-import io.kringle.pubsub.protocol.durable.CommitValidator;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -19,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +31,6 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final RootLoader loader;
-  private final CommitValidator commits;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
   private final Map<Id, TopicNode> byKey = new HashMap<>();
   private final Map<String, String> tokens = new HashMap<>();
@@ -47,7 +41,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     this.durables = durables;
     this.context = context;
     this.loader = new RootLoader(context.ledgers());
-    this.commits = new CommitValidator(context);
+
     this.shares = FairShare.ofStored(capacity(), Long.MAX_VALUE);
   }
 
@@ -132,11 +126,6 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   @Override
   public void onLeadershipChanged() {
     all().forEach(TopicNode::updateRole);
-  }
-
-  @Override
-  public Optional<Async<Boolean>> validation(LedgerName ledger, List<Bytes> items) {
-    return commits.validation(ledger, items);
   }
 
   public void checkInvariants() {

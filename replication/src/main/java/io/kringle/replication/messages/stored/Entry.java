@@ -136,19 +136,10 @@ public sealed interface Entry extends Message {
    * Appends consecutive items to a ledger, and trims the items before {@code first}.
    *
    * @param ops one operation id per payload
-   * @param at the required number of the first item, or 0 for any; on a mismatch the entry has no
-   *     effect
    * @param epoch the number of recoveries of the arc when the entry was proposed
    */
   record AddItems(
-      long term,
-      Id ledger,
-      List<OpId> ops,
-      List<Bytes> payloads,
-      long at,
-      long time,
-      long first,
-      int epoch)
+      long term, Id ledger, List<OpId> ops, List<Bytes> payloads, long time, long first, int epoch)
       implements Entry {
     public AddItems {
       ops = List.copyOf(ops);

@@ -32,8 +32,8 @@ public final class CallsFeature implements Feature {
         .addCarried(257, CallMessage.ServiceRefused.class)
         .addCarried(258, CallMessage.Misdirected.class)
         .addCarried(259, CallMessage.ServiceStopping.class)
-        .addCarried(248, CallMessage.CancelRequest.class)
-        .addCarried(249, CallMessage.Expired.class)
+        .addCarried(268, CallMessage.CancelRequest.class)
+        .addCarried(269, CallMessage.Expired.class)
         .allowFromClients(
             CallMessage.ServiceRequest.class,
             request -> Requirement.name(request.service(), Role.PUBLISH))

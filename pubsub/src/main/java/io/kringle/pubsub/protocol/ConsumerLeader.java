@@ -1,0 +1,217 @@
+package io.kringle.pubsub.protocol;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.Commit;
+import io.kringle.pubsub.messages.ConsumerMessage.CommitResult;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
+import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
+import io.kringle.pubsub.messages.ConsumerMessage.Holder;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.TreeMessage.TakenOver;
+import io.kringle.pubsub.protocol.durable.CommitValidator;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.group.GroupDispatcher;
+import io.kringle.pubsub.protocol.group.SharedGroups;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.ItemPrefetcher;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.replication.service.OpenRequest;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.replication.service.ServiceState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the offset of one consumer group or durable subscription, on the node that leads it.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A group has at most one dispatcher in a term, and only that writes its offset. A deposed
+ *       leader commits nothing.
+ *   <li>Only the holder of a durable subscription commits its offset, which never goes back within
+ *       an epoch of the topic. A takeover stores the holder and the offset together.
+ * </ul>
+ */
+final class ConsumerLeader implements ServiceState {
+  private static final Failure NO_ROOM =
+      Failure.of(
+          Failure.Kind.OVERLOADED,
+          "the node already leads the maximum number of consumer groups for its heap and limits, or"
+              + " the token has had its share of them");
+
+  private final ServiceContext context;
+  private final SharedGroups groups;
+  private final DurableSubscriptions durables;
+  private final CommitValidator validator;
+  private Optional<GroupDispatcher> dispatcher = Optional.empty();
+
+  private ConsumerLeader(
+      ServiceContext context,
+      SharedGroups groups,
+      DurableSubscriptions durables,
+      CommitValidator validator) {
+    this.context = context;
+    this.groups = groups;
+    this.durables = durables;
+    this.validator = validator;
+  }
+
+  static void start(TopicsContext topics, SharedGroups groups, DurableSubscriptions durables) {
+    CommitValidator validator = new CommitValidator(topics);
+    ReplicatedService.of(
+            ConsumerMessage.KIND,
+            context -> new ConsumerLeader(context, groups, durables, validator))
+        .async(MemberReport.class, ConsumerLeader::report)
+        .async(Commit.class, ConsumerLeader::commit)
+        .query(ReadConsumer.class, (leader, read) -> Result.ok(leader.state()))
+        .command(DeleteConsumer.class, ConsumerLeader::delete)
+        .describedAs(items -> "the offset of a consumer group or durable subscription")
+        // The holder belongs to the original ring.
+        .onRestore((key, item) -> Optional.of(item).filter(any -> !key.equals(Holder.KEY)))
+        .start(topics.services());
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
+    if (!(request instanceof MemberReport) || isIdle()) {
+      items.item(CommittedOffset.KEY);
+      items.item(Holder.KEY);
+    }
+  }
+
+  private void report(MemberReport report, OpenRequest<ReportAck> open) {
+    if (isIdle()) {
+      dispatcher = groups.newDispatcher(context, report);
+      dispatcher.ifPresent(started -> started.begin(offset(), report.startAfter()));
+    }
+    dispatcher.ifPresentOrElse(
+        current -> current.report(report, open), () -> open.complete(Result.failed(NO_ROOM)));
+  }
+
+  private void commit(Commit commit, OpenRequest<CommitResult> open) {
+    if (!advances(commit)) {
+      open.complete(store(commit));
+      return;
+    }
+    validator.check(
+        commit,
+        verdict ->
+            context.whenLoaded(
+                this::state,
+                () ->
+                    context.guard(
+                        () -> {
+                          if (open.isOpen()) {
+                            open.complete(verdict.then(this::store));
+                          }
+                        })));
+  }
+
+  private boolean advances(Commit commit) {
+    return offset()
+        .map(
+            stored ->
+                commit.epoch() == stored.epoch()
+                    ? commit.offset() > stored.low()
+                    : commit.epoch() > stored.epoch())
+        .orElse(true);
+  }
+
+  private Result<CommitResult> store(Commit commit) {
+    Optional<Holder> former = holder();
+    long current = numberOf(former);
+    if (current != commit.subscriber() && current != commit.replaces()) {
+      return Result.ok(new CommitResult(current));
+    }
+    CollectionView.WriteBatch batch = context.items().batch();
+    if (advances(commit)) {
+      batch.put(
+          CommittedOffset.KEY,
+          new CommittedOffset(commit.offset(), List.of(), List.of(), true, commit.epoch()));
+    }
+    if (offset().isEmpty()) {
+      batch.markAddsStoredData();
+    }
+    boolean takesOver = current != commit.subscriber();
+    if (takesOver) {
+      batch.put(Holder.KEY, new Holder(commit.node(), commit.subscriber()));
+    }
+    CommitResult response = new CommitResult(commit.subscriber());
+    Result<CommitResult> result =
+        batch.isEmpty() ? Result.ok(response) : context.items().change(batch, response);
+    if (takesOver && result.isOk()) {
+      former.ifPresent(holder -> dismiss(commit.topic(), holder));
+    }
+    return result;
+  }
+
+  private Result<ConsumerDeleted> delete(DeleteConsumer request) {
+    if (members() > 0) {
+      return Result.ok(new ConsumerDeleted(true, true));
+    }
+    end();
+    if (offset().isEmpty()) {
+      return Result.ok(new ConsumerDeleted(false, false));
+    }
+    Optional<Holder> former = holder();
+    CollectionView.WriteBatch batch = context.items().batch();
+    batch.remove(CommittedOffset.KEY);
+    batch.remove(Holder.KEY);
+    Result<ConsumerDeleted> result =
+        context.items().change(batch, new ConsumerDeleted(true, false));
+    if (result.isOk()) {
+      former.ifPresent(holder -> dismiss(request.consumer().topic(), holder));
+    }
+    return result;
+  }
+
+  private void dismiss(String topic, Holder former) {
+    TakenOver notice = new TakenOver(topic, former.subscriber());
+    context.items().whenCommitted(() -> durables.notifyHolder(former.node(), notice));
+  }
+
+  private ConsumerState state() {
+    return new ConsumerState(offset(), numberOf(holder()), members());
+  }
+
+  private Optional<CommittedOffset> offset() {
+    return context.items().find(CommittedOffset.class, CommittedOffset.KEY);
+  }
+
+  private Optional<Holder> holder() {
+    return context.items().find(Holder.class, Holder.KEY);
+  }
+
+  private static long numberOf(Optional<Holder> holder) {
+    return holder.map(Holder::subscriber).orElse(ConsumerMessage.NOBODY);
+  }
+
+  private int members() {
+    return dispatcher.map(GroupDispatcher::memberCount).orElse(0);
+  }
+
+  @Override
+  public boolean isIdle() {
+    return dispatcher.map(GroupDispatcher::hasEnded).orElse(true);
+  }
+
+  /** The dispatchers have a budget of their own. */
+  @Override
+  public boolean isUnloadable() {
+    return false;
+  }
+
+  @Override
+  public void end() {
+    dispatcher.ifPresent(GroupDispatcher::end);
+  }
+}

@@ -1,0 +1,221 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
+import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.ServiceContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Tracks which messages a consumer group has acknowledged, and commits that as the group's offset.
+ *
+ * <p>Invariants: {@link #written} never exceeds {@link #low}, and nothing is written after {@link
+ * #close}, because the offset then belongs to the next dispatcher. One commit is in flight at a
+ * time, at most every {@link #MIN_WRITE_INTERVAL}, so acknowledgements are batched.
+ */
+final class GroupProgress {
+  private static final Duration MIN_WRITE_INTERVAL = Duration.ofMillis(20);
+
+  private final ServiceContext context;
+  private final TreeSet<Long> done = new TreeSet<>();
+
+  /** The failure counts of failed, unacknowledged messages. The offset skips these messages. */
+  private final TreeMap<Long, Integer> aside = new TreeMap<>();
+
+  private List<Consumer<Optional<Failure>>> waiting = new ArrayList<>();
+
+  /** The first and last sequence numbers of ranges that the topic no longer retains. */
+  private final TreeMap<Long, Long> gaps = new TreeMap<>();
+
+  private long low;
+  private long written;
+  private int epoch;
+  private boolean isNew;
+  private boolean isClosed;
+  private boolean isDirty = true;
+  private boolean isWriting;
+
+  GroupProgress(ServiceContext context) {
+    this.context = context;
+  }
+
+  void restore(CommittedOffset offset) {
+    low = offset.low();
+    written = low;
+    epoch = offset.epoch();
+    done.clear();
+    done.addAll(offset.done());
+    aside.clear();
+    offset.aside().forEach(message -> aside.put(message.sequence(), message.failures()));
+    advance();
+  }
+
+  /** Moves the offset that was read to the topic's latest epoch. */
+  void enter(LedgerEpochs epochs) {
+    restore(offset(false).in(epochs));
+  }
+
+  private CommittedOffset offset(boolean isQuiet) {
+    List<FailedMessage> failed =
+        aside.entrySet().stream()
+            .map(each -> new FailedMessage(each.getKey(), each.getValue()))
+            .toList();
+    return new CommittedOffset(low, List.copyOf(done), failed, isQuiet, epoch);
+  }
+
+  /** Starts a new group after a message. */
+  void begin(long after) {
+    low = after;
+    isNew = true;
+  }
+
+  long low() {
+    return low;
+  }
+
+  /** Returns whether a message may be delivered: the next dispatcher must find it in its window. */
+  boolean isInWindow(long sequence) {
+    return sequence <= written + CommittedOffset.WINDOW;
+  }
+
+  boolean isDone(long sequence) {
+    return sequence <= low && !aside.containsKey(sequence) || done.contains(sequence);
+  }
+
+  /** Marks a message as acknowledged or undeliverable. Returns whether that changed anything. */
+  boolean done(long sequence) {
+    if (isDone(sequence) || sequence > low + CommittedOffset.WINDOW) {
+      return false;
+    }
+    aside.remove(sequence);
+    if (sequence > low) {
+      done.add(sequence);
+    }
+    isDirty = true;
+    advance();
+    return true;
+  }
+
+  /**
+   * Records a failed message, so that the offset can pass it. Returns false if too many are set
+   * aside already; the offset then waits for the message.
+   */
+  boolean setAside(long sequence, int failures) {
+    if (isDone(sequence)
+        || aside.size() >= CommittedOffset.MAX_ASIDE && !aside.containsKey(sequence)) {
+      return false;
+    }
+    aside.put(sequence, failures);
+    isDirty = true;
+    advance();
+    return true;
+  }
+
+  SortedMap<Long, Integer> aside() {
+    return Collections.unmodifiableSortedMap(aside);
+  }
+
+  /** Skips messages that the topic no longer retains. */
+  void skip(long from, long upTo) {
+    gaps.put(from, upTo);
+    isDirty = true;
+    advance();
+  }
+
+  private void advance() {
+    boolean proceeds = true;
+    while (proceeds) {
+      Map.Entry<Long, Long> gap = gaps.firstEntry();
+      if (gap != null && gap.getKey() <= low + 1) {
+        gaps.pollFirstEntry();
+        low = Math.max(low, gap.getValue());
+      } else {
+        proceeds = done.contains(low + 1) || aside.containsKey(low + 1);
+        low += proceeds ? 1 : 0;
+      }
+      done.headSet(low, true).clear();
+    }
+  }
+
+  /**
+   * Commits what has changed, and the first time also that messages may be in flight.
+   *
+   * @param callback receives the reason for a rejection; it is not called if the term ends first
+   */
+  void write(Consumer<Optional<Failure>> callback) {
+    if (isDirty || isWriting) {
+      waiting.add(callback);
+      flush();
+    } else {
+      callback.accept(Optional.empty());
+    }
+  }
+
+  private void flush() {
+    if (isWriting || isClosed || waiting.isEmpty()) {
+      return;
+    }
+    List<Consumer<Optional<Failure>>> callbacks = waiting;
+    waiting = new ArrayList<>();
+    long proposed = low;
+    Optional<Failure> refusal = store(false);
+    isWriting = true;
+    isDirty = refusal.isPresent();
+    context
+        .items()
+        .whenCommitted(
+            () -> {
+              written = refusal.isEmpty() ? proposed : written;
+              context.after(MIN_WRITE_INTERVAL, this::again);
+              callbacks.forEach(each -> each.accept(refusal));
+            });
+  }
+
+  private Optional<Failure> store(boolean isQuiet) {
+    CollectionView.WriteBatch batch = context.items().batch();
+    batch.put(CommittedOffset.KEY, offset(isQuiet));
+    if (isNew) {
+      batch.markAddsStoredData();
+    }
+    Optional<Failure> refusal = context.items().change(batch);
+    isNew &= refusal.isPresent();
+    return refusal;
+  }
+
+  private void again() {
+    isWriting = false;
+    flush();
+  }
+
+  /** Commits that no message is in flight. If that is rejected, the next dispatcher waits. */
+  void writeLast() {
+    store(true);
+  }
+
+  /** Stops writing, and fails the callers that wait for the next commit. */
+  void close(Failure reason) {
+    isClosed = true;
+    List<Consumer<Optional<Failure>>> callbacks = waiting;
+    waiting = new ArrayList<>();
+    callbacks.forEach(each -> each.accept(Optional.of(reason)));
+  }
+
+  void checkInvariants() {
+    Invariant.holds(written <= low, "a group's stored offset is ahead of its work", written, low);
+    boolean fits =
+        done.size() <= CommittedOffset.WINDOW && aside.size() <= CommittedOffset.MAX_ASIDE;
+    Invariant.holds(fits, "a group's offset lists too many messages", done, aside);
+  }
+}
