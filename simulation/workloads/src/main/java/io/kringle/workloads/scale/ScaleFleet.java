@@ -22,15 +22,15 @@ final class ScaleFleet {
   private static final Duration MAX_SETTLING = Duration.ofMinutes(5);
   private static final int MAX_CANDIDATES = 20;
 
-  final ScalePlan plan;
+  final int nodes;
   final RingContext context;
   final Outcomes outcomes;
 
   /** The slot of each machine, by its number. A node that replaces another one takes its slot. */
   private final List<Integer> slots = new ArrayList<>(List.of(0));
 
-  ScaleFleet(ScalePlan plan, RingContext context) {
-    this.plan = plan;
+  ScaleFleet(int nodes, RingContext context) {
+    this.nodes = nodes;
     this.context = context;
     outcomes = new Outcomes(context::now);
   }
@@ -40,12 +40,12 @@ final class ScaleFleet {
   }
 
   int replaced() {
-    return slots.size() - plan.nodes();
+    return slots.size() - nodes;
   }
 
   /** Starts the nodes besides the founder, and blocks until each leads a fully replicated arc. */
   void form() {
-    for (int slot = 1; slot < plan.nodes(); slot++) {
+    for (int slot = 1; slot < nodes; slot++) {
       add(slot);
       context.sleep(
           Duration.ofNanos(Math.min(MAX_JOIN_INTERVAL.toNanos(), (long) (1e9 / (GROWTH * slot)))));
@@ -85,9 +85,9 @@ final class ScaleFleet {
   }
 
   /** Replaces nodes at regular intervals, from a random phase on, until the faults end. */
-  void startChurn() {
-    if (plan.churn() > 0) {
-      double nanos = Duration.ofMinutes(1).toNanos() / (plan.nodes() * plan.churn() / 100);
+  void startChurn(double percentPerMinute) {
+    if (percentPerMinute > 0) {
+      double nanos = Duration.ofMinutes(1).toNanos() / (nodes * percentPerMinute / 100);
       context.after(
           Duration.ofNanos((long) context.faultRandom().upTo(nanos)),
           () -> context.every(Duration.ofNanos((long) nanos), this::replaceOne));

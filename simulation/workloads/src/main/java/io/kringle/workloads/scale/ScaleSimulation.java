@@ -48,7 +48,7 @@ public final class ScaleSimulation {
     // Messages are immutable, and the other simulations test their serialization.
     simulation = new Simulation(plan.seed(), message -> message);
     context = RingContext.on(simulation);
-    fleet = new ScaleFleet(plan, context);
+    fleet = new ScaleFleet(plan.nodes(), context);
     drivers =
         new Traffic(context, plan.work().stream().<Driver>map(kind -> kind.create(fleet)).toList());
     drivers.begin(
@@ -86,7 +86,7 @@ public final class ScaleSimulation {
         progress,
         () -> {
           drivers.startApplications();
-          fleet.startChurn();
+          fleet.startChurn(plan.churn());
           context.sleep(WARM_UP);
           simulation.watch(traffic);
           context.sleep(plan.duration());

@@ -34,7 +34,7 @@ abstract class Work implements Driver {
 
   @Override
   public final Duration interval() {
-    return intervalOfNode.dividedBy(fleet.plan.nodes());
+    return intervalOfNode.dividedBy(fleet.nodes);
   }
 
   final String team(Application node) {
@@ -48,7 +48,7 @@ abstract class Work implements Driver {
 
   /** Runs a task that all nodes begin with, on one after the other. */
   final void staggered(Application node, Runnable task) {
-    node.after(STAGGER.multipliedBy(fleet.slot(node)).dividedBy(fleet.plan.nodes()), task);
+    node.after(STAGGER.multipliedBy(fleet.slot(node)).dividedBy(fleet.nodes), task);
   }
 
   /** Repeats an operation until it succeeds or its node departs. Every failure counts. */
