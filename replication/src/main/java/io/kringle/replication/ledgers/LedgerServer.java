@@ -6,7 +6,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.OperationServer;
 import java.util.function.Consumer;
 
-/** Adds ledgers to a node's replicas and leaders, and receives the requests for them. */
+/** Registers append-only logs (ledgers) with this node's Raft groups, and receives requests. */
 final class LedgerServer {
   final LedgerListeners listeners = new LedgerListeners();
 

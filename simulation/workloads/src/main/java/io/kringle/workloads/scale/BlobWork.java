@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts new blobs, and gets those of any node. The catalog is real, but no bytes move. */
+/** Puts and gets blobs in a simulation. The catalog is real, but no bytes move. */
 final class BlobWork extends Work {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final Duration TRANSFER_TIME = Duration.ofMillis(200);

@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A driver that measures the cost of a feature in a large ring. Unlike the drivers that look for
- * races on a few keys, it gives each node the same work, whatever the size of the ring.
+ * Generates the load of one feature on every node of the scalability simulation. Unlike the drivers
+ * that look for races on a few keys, it gives each node the same work, whatever the size of the
+ * ring.
  */
 abstract class Work implements Driver {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
