@@ -34,6 +34,7 @@ final class InvariantDocsTest {
           "Behavior",
           "LengthFieldBasedFrameDecoder",
           "Origin",
+          "Range",
           "CacheManager",
           "CacheErrorHandler",
           "Flux",
