@@ -30,11 +30,7 @@ public record BlobsConfig(
 
   /** Validates the settings. */
   public BlobsConfig {
-    SettingRules.require(
-        copies >= 1 && copies <= BlobOptions.MAX_COPIES,
-        "copies",
-        "must be between 1 and " + BlobOptions.MAX_COPIES,
-        copies);
+    SettingRules.requireBetween("copies", copies, 1, BlobOptions.MAX_COPIES);
     SettingRules.requireNotNegative("cache-size", cacheSizeBytes);
     SettingRules.requireNotNegative("upload-rate", uploadRateBytes);
     SettingRules.requireNotNegative("download-rate", downloadRateBytes);

@@ -147,21 +147,10 @@ public final class BlobPermissions {
     if (!isRestricted()) {
       return Async.of(true);
     }
-    return done ->
-        catalog
-            .lookup(id.hex())
-            .start(
-                result ->
-                    done.accept(
-                        result.fold(
-                            found -> verdict(Optional.of(found.entry())),
-                            failure ->
-                                failure.kind() == Failure.Kind.NOT_FOUND
-                                    ? verdict(Optional.empty())
-                                    : Result.failed(failure))));
+    return catalog.find(id.hex()).then(found -> verdict(found.map(BlobMessage.Found::entry)));
   }
 
-  private Result<Boolean> verdict(Optional<Entry> entry) {
-    return denial(entry).<Result<Boolean>>map(Result::failed).orElse(Result.ok(true));
+  private Async<Boolean> verdict(Optional<Entry> entry) {
+    return done -> done.accept(denial(entry).map(Result::<Boolean>failed).orElse(Result.ok(true)));
   }
 }

@@ -101,19 +101,15 @@ public final class CatalogClient {
     return lookup(new BlobMessage.Lookup(self.get(), id.hex(), true, true))
         .then(
             found ->
-                done ->
-                    verify(id, found)
-                        .proceed(
-                            done,
-                            manifest ->
-                                next.apply(manifest, found.entry().isPublished()).start(done)));
+                verify(id, found)
+                    .then(manifest -> next.apply(manifest, found.entry().isPublished())));
   }
 
-  private static Result<Manifest> verify(BlobId id, Found found) {
+  private static Async<Manifest> verify(BlobId id, Found found) {
     try {
-      return Result.ok(Manifest.decode(id, found.manifest().orElse(Bytes.EMPTY).array()));
+      return Async.of(Manifest.decode(id, found.manifest().orElse(Bytes.EMPTY).array()));
     } catch (IllegalArgumentException mismatch) {
-      return Result.failed(forged(id));
+      return done -> done.accept(Result.failed(forged(id)));
     }
   }
 

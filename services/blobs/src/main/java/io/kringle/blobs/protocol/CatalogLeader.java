@@ -51,8 +51,8 @@ final class CatalogLeader implements ServiceState {
   private static final Outcome NO = new Outcome(false);
 
   private final ServiceContext context;
-  private final CatalogTable table;
-  private final CopySupervisor supervisor;
+  final CatalogTable table;
+  final CopySupervisor supervisor;
   private final ReportHandler reports;
   private final NodeReports nodeReports;
   private final NameTable names;
@@ -400,14 +400,6 @@ final class CatalogLeader implements ServiceState {
   static <R> Result<R> notFound(String blob) {
     String what = BlobId.isValid(blob) ? "the id " + blob : "the name " + Names.abbreviate(blob);
     return Result.failed(Failure.Kind.NOT_FOUND, "no blob has " + what);
-  }
-
-  CatalogTable table() {
-    return table;
-  }
-
-  CopySupervisor supervisor() {
-    return supervisor;
   }
 
   @Override

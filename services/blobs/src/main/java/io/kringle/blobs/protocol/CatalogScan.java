@@ -19,11 +19,9 @@ import java.util.stream.IntStream;
  * read in stripes, with one request for each arc. If the first stripe does not fill the page, the
  * others are read concurrently.
  */
-final class CatalogScan {
+record CatalogScan(
+    BiFunction<Integer, BlobMessage.ListBlobs, Async<Listing>> request, Optional<BlobId> after) {
   private static final int STRIPE_SHARDS = 64;
-
-  private final BiFunction<Integer, BlobMessage.ListBlobs, Async<Listing>> request;
-  private final Optional<BlobId> after;
 
   /** The first blobs of some shards, and whether these shards have more. */
   private static final class Part {
@@ -45,12 +43,6 @@ final class CatalogScan {
         blobs.addAll(next.subList(0, Math.min(next.size(), room())));
       }
     }
-  }
-
-  CatalogScan(
-      BiFunction<Integer, BlobMessage.ListBlobs, Async<Listing>> request, Optional<BlobId> after) {
-    this.request = request;
-    this.after = after;
   }
 
   Async<BlobPage> page(int limit) {

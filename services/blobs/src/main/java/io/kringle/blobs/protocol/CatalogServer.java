@@ -131,7 +131,7 @@ final class CatalogServer {
   private CatalogLeader load(ServiceContext context) {
     CatalogLeader leader =
         new CatalogLeader(node, context, nodes, catalog, promptSelf, this::resigned).start();
-    if (!leader.table().isEmpty()) {
+    if (!leader.table.isEmpty()) {
       startTicking();
     }
     return leader;
@@ -151,9 +151,9 @@ final class CatalogServer {
 
   /** Supervises the shards, for as long as any has blobs. */
   private void tick() {
-    forEach(CopySupervisor::noteAbsentHolders);
+    forEach(leader -> leader.supervisor.noteAbsentHolders());
     BitSet busy = new BitSet();
-    leaders.loaded().forEach(each -> busy.set(each.shard(), !each.table().unsettled().isEmpty()));
+    leaders.loaded().forEach(each -> busy.set(each.shard(), !each.table.unsettled().isEmpty()));
     review(busy, Math.max(1, MAX_REVIEWS_PER_TICK / Math.max(1, busy.cardinality())));
   }
 
@@ -162,12 +162,11 @@ final class CatalogServer {
     BitSet batch = new BitSet();
     due.stream().limit(MAX_SHARDS_PER_STEP).forEach(batch::set);
     due.andNot(batch);
-    leaders.map(
+    forEach(
         leader -> {
           if (batch.get(leader.shard())) {
-            leader.supervisor().reviewUnsettled(share);
+            leader.supervisor.reviewUnsettled(share);
           }
-          return true;
         });
     if (!due.isEmpty()) {
       node.world().after(STEP_PAUSE, () -> review(due, share));
@@ -180,14 +179,14 @@ final class CatalogServer {
   }
 
   private boolean hasBlobs() {
-    return leaders.loaded().stream().anyMatch(each -> !each.table().isEmpty());
+    return leaders.loaded().stream().anyMatch(each -> !each.table.isEmpty());
   }
 
   /** Runs an action for each loaded shard, so that an exception suspends only that shard. */
-  private void forEach(Consumer<CopySupervisor> action) {
+  private void forEach(Consumer<CatalogLeader> action) {
     leaders.map(
         leader -> {
-          action.accept(leader.supervisor());
+          action.accept(leader);
           return true;
         });
   }
@@ -310,7 +309,7 @@ final class CatalogServer {
       int bit = each.shard() - addressed.shard();
       each.heartbeat(heartbeat, bit, known, waiting);
       lacking.set(
-          bit, isWaiting && !each.table().isEmpty() && each.supervisor().lacksCopies(heartbeat));
+          bit, isWaiting && !each.table.isEmpty() && each.supervisor.lacksCopies(heartbeat));
     }
     return Result.ok(
         new HeartbeatAck(
@@ -408,13 +407,13 @@ final class CatalogServer {
 
   private Census census() {
     Census census = new Census(hasBlobs() ? nodes.members() : 0);
-    forEach(supervisor -> supervisor.count(census));
+    forEach(leader -> leader.supervisor.count(census));
     return census;
   }
 
   void metrics(MetricsSnapshot metrics) {
     Census census = census();
-    int entries = leaders.loaded().stream().mapToInt(each -> each.table().entries().size()).sum();
+    int entries = leaders.loaded().stream().mapToInt(each -> each.table.entries().size()).sum();
     metrics
         .gauge("blobs.catalog.entries", entries)
         .gauge("blobs.under.replicated", census.underReplicated())
@@ -422,6 +421,6 @@ final class CatalogServer {
   }
 
   void checkInvariants() {
-    leaders.loaded().forEach(leader -> leader.table().checkInvariants());
+    leaders.loaded().forEach(leader -> leader.table.checkInvariants());
   }
 }

@@ -266,27 +266,22 @@ final class CopyPlacement {
     if (possible >= needed) {
       return Optional.empty();
     }
+    Failure.Kind kind = Failure.Kind.UNAVAILABLE;
     String reason =
         "only %d of the required %d nodes can store the blob; ".formatted(possible, needed);
     if (!nodes.isSmallRing() && candidates.nodes().size() < needed) {
-      return Optional.of(
-          Failure.of(
-              Failure.Kind.UNAVAILABLE,
-              reason
-                  + "copies stay within one leaf set. Ask for fewer, or raise ring.leaf-set-size"));
+      reason += "copies stay within one leaf set. Ask for fewer, or raise ring.leaf-set-size";
+    } else if (hasMetFullNode()) {
+      kind = Failure.Kind.NO_SPACE;
+      reason +=
+          "free disk space, of which the blobs of one token get three quarters, or ask"
+              + " for fewer copies";
+    } else {
+      reason +=
+          "the others are down, cannot write to their disks, or cannot download it from"
+              + " this node. See 'kringle status', add a node, or ask for fewer copies";
     }
-    return Optional.of(
-        hasMetFullNode()
-            ? Failure.of(
-                Failure.Kind.NO_SPACE,
-                reason
-                    + "free disk space, of which the blobs of one token get three quarters, or ask"
-                    + " for fewer copies")
-            : Failure.of(
-                Failure.Kind.UNAVAILABLE,
-                reason
-                    + "the others are down, cannot write to their disks, or cannot download it from"
-                    + " this node. See 'kringle status', add a node, or ask for fewer copies"));
+    return Optional.of(Failure.of(kind, reason));
   }
 
   /** Returns the number of synced copies that live nodes, which stay, have recently reported. */
@@ -353,15 +348,8 @@ final class CopyPlacement {
     Observation last = passedOver.get(node);
     return last == null
         || (!last.is(CopyState.NO_SPACE)
-            && entry.holders().stream().anyMatch(each -> !isSilent(each) && isIntact(each)));
-  }
-
-  private boolean isIntact(Holder holder) {
-    return observations
-        .of(holder)
-        .state()
-        .map(CopyState::hasAllPieces)
-        .orElse(holder.wasComplete());
+            && entry.holders().stream()
+                .anyMatch(each -> !isSilent(each) && observations.isIntact(each)));
   }
 
   /** Returns the nodes that probably have all, or nearly all, pieces. */

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * the changes of the disk to the {@link ShardReporter}s, renews their reports with {@link
  * Heartbeats}, and sums up what they know.
  */
-final class CopyReporter implements Heartbeats.Listener {
+final class CopyReporter {
   /** The interval between reports while the catalog or this node waits for the other. */
   static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
 
@@ -100,8 +100,7 @@ final class CopyReporter implements Heartbeats.Listener {
     session = world.random().nextLong();
     startedAt = world.now();
     repairs = new AwaitedRepairs(world);
-    heartbeats =
-        new Heartbeats(catalog, () -> new Heartbeat(self(), session, intent, isWaiting()), this);
+    heartbeats = new Heartbeats(this);
     isMember = !node.ring().self().isClient();
     hasReconciled = !isMember;
   }
@@ -251,13 +250,13 @@ final class CopyReporter implements Heartbeats.Listener {
     return nearby;
   }
 
-  @Override
-  public boolean hasReport(int shard) {
+  /** Returns whether a shard has a report that must be renewed. */
+  boolean hasReport(int shard) {
     return shards.containsKey(shard) && shard(shard).hasReport();
   }
 
-  @Override
-  public void acknowledged(int shard, boolean isKnown, boolean isWaiting) {
+  /** Learns whether a shard has a report of this node, and whether it waits for another. */
+  void acknowledged(int shard, boolean isKnown, boolean isWaiting) {
     renewedAt.replace(shard, world.now());
     boolean needsReport = isWaiting || isKnown != hasReport(shard);
     if (needsReport) {
@@ -272,8 +271,8 @@ final class CopyReporter implements Heartbeats.Listener {
     }
   }
 
-  @Override
-  public void answered(Heartbeat waiting, int shard, boolean lacksCopies) {
+  /** Learns whether a node that has sent a waiting heartbeat must still wait for a shard. */
+  void answered(Heartbeat waiting, int shard, boolean lacksCopies) {
     if (waiting.intent() == NodePlan.STAY) {
       repairs.answered(shard, lacksCopies);
     } else if (shards.containsKey(shard)) {
@@ -281,12 +280,14 @@ final class CopyReporter implements Heartbeats.Listener {
     }
   }
 
-  private boolean isWaiting() {
-    return switch (intent) {
-      case STAY -> !repairs.shards().isEmpty();
-      case STOP -> any(ShardReporter::awaitsConsent);
-      case LEAVE -> false;
-    };
+  Heartbeat heartbeat() {
+    boolean isWaiting =
+        switch (intent) {
+          case STAY -> !repairs.shards().isEmpty();
+          case STOP -> any(ShardReporter::awaitsConsent);
+          case LEAVE -> false;
+        };
+    return new Heartbeat(self(), session, intent, isWaiting);
   }
 
   /** Notes that a shard has answered a report. */

@@ -77,7 +77,10 @@ final class Observations {
 
   /** Returns whether a holder is there, and had all pieces when it last reported to any leader. */
   boolean isBelieved(Holder holder) {
-    return of(holder).state().map(CopyState::hasAllPieces).orElse(holder.wasComplete())
-        && !isAbsent(holder);
+    return isIntact(holder) && !isAbsent(holder);
+  }
+
+  boolean isIntact(Holder holder) {
+    return of(holder).state().map(CopyState::hasAllPieces).orElse(holder.wasComplete());
   }
 }

@@ -21,16 +21,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Replicates the blobs uploaded here. Each callback runs once, in a later step. */
-public final class PutClient {
-  private final LayerContext node;
-  private final CatalogClient catalog;
-  private final RemoteCopies remote;
-
-  PutClient(LayerContext node, CatalogClient catalog, RemoteCopies remote) {
-    this.node = node;
-    this.catalog = catalog;
-    this.remote = remote;
-  }
+public record PutClient(LayerContext node, CatalogClient catalog, RemoteCopies remote) {
 
   /** Stores a blob of which this node has all pieces, and waits for its durable copies. */
   public void put(

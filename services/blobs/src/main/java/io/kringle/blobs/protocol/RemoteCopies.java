@@ -19,6 +19,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
+import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -44,6 +45,7 @@ public final class RemoteCopies {
   private static final int MAX_DOWNLOADS = 1_024;
 
   private final LayerContext node;
+  private final Routing routing;
   private final CatalogClient catalog;
   private final TrackerService tracker;
 
@@ -62,45 +64,43 @@ public final class RemoteCopies {
 
   RemoteCopies(LayerContext node, CatalogClient catalog, TrackerService tracker) {
     this.node = node;
+    routing = node.routing();
     this.catalog = catalog;
     this.tracker = tracker;
   }
 
   void listen(LocalStore store) {
-    node.routing()
-        .onDeliver(
-            BlobMessage.Download.class,
-            (delivery, request, responder) -> {
-              if (delivery.key().equals(node.ring().self().id())) {
-                ifPermitted(
-                    delivery.origin(),
-                    Role.WRITE,
-                    request.id(),
-                    responder,
-                    () -> onDownload(store, request, responder));
-              } else {
-                responder.fail(Failure.Kind.UNAVAILABLE, "the node is not in the ring");
-              }
-            });
-    node.routing()
-        .onDeliver(
-            BlobMessage.Inspect.class,
-            (delivery, request, responder) ->
-                ifPermitted(
-                    delivery.origin(),
-                    Role.READ,
-                    request.id(),
-                    responder,
-                    () -> store.find(request.id(), found -> responder.reply(describe(found)))));
-    node.routing()
-        .onDeliver(
-            BlobMessage.Establish.class,
-            (delivery, request, responder) ->
-                checkVisible(delivery.origin(), request.id())
-                    .then(checked -> store.establish(request.id()))
-                    .map(isComplete -> isComplete && delivery.key().equals(node.ring().self().id()))
-                    .map(BlobMessage.Outcome::new)
-                    .start(responder::complete));
+    routing.onDeliver(
+        BlobMessage.Download.class,
+        (delivery, request, responder) -> {
+          if (delivery.key().equals(node.ring().self().id())) {
+            ifPermitted(
+                delivery.origin(),
+                Role.WRITE,
+                request.id(),
+                responder,
+                () -> onDownload(store, request, responder));
+          } else {
+            responder.fail(Failure.Kind.UNAVAILABLE, "the node is not in the ring");
+          }
+        });
+    routing.onDeliver(
+        BlobMessage.Inspect.class,
+        (delivery, request, responder) ->
+            ifPermitted(
+                delivery.origin(),
+                Role.READ,
+                request.id(),
+                responder,
+                () -> store.find(request.id(), found -> responder.reply(describe(found)))));
+    routing.onDeliver(
+        BlobMessage.Establish.class,
+        (delivery, request, responder) ->
+            checkVisible(delivery.origin(), request.id())
+                .then(checked -> store.establish(request.id()))
+                .map(isComplete -> isComplete && delivery.key().equals(node.ring().self().id()))
+                .map(BlobMessage.Outcome::new)
+                .start(responder::complete));
   }
 
   /** Otherwise a client could keep the copies of failed puts, for which no token is charged. */
@@ -116,20 +116,19 @@ public final class RemoteCopies {
     return done -> {
       List<Boolean> responses = new ArrayList<>();
       for (CatalogItem.Holder holder : holders) {
-        node.routing()
-            .ask(
-                holder.node(),
-                request,
-                ESTABLISH_TIMEOUT,
-                result -> {
-                  if (Collections.frequency(responses, true) < majority) {
-                    responses.add(result.equals(Result.ok(new BlobMessage.Outcome(true))));
-                    boolean hasMajority = Collections.frequency(responses, true) == majority;
-                    if (hasMajority || responses.size() == holders.size()) {
-                      done.accept(Result.ok(hasMajority));
-                    }
-                  }
-                });
+        routing.ask(
+            holder.node(),
+            request,
+            ESTABLISH_TIMEOUT,
+            result -> {
+              if (Collections.frequency(responses, true) < majority) {
+                responses.add(result.equals(Result.ok(new BlobMessage.Outcome(true))));
+                boolean hasMajority = Collections.frequency(responses, true) == majority;
+                if (hasMajority || responses.size() == holders.size()) {
+                  done.accept(Result.ok(hasMajority));
+                }
+              }
+            });
       }
     };
   }
@@ -186,12 +185,11 @@ public final class RemoteCopies {
   private Async<BlobDelivery> poll(RingMember member, BlobMessage.Download request, long start) {
     Async<Result<Message>> ask =
         done ->
-            node.routing()
-                .ask(
-                    Id.ofHex(member.id()),
-                    request,
-                    DOWNLOAD_TIMEOUT,
-                    result -> done.accept(Result.ok(result)));
+            routing.ask(
+                Id.ofHex(member.id()),
+                request,
+                DOWNLOAD_TIMEOUT,
+                result -> done.accept(Result.ok(result)));
     return ask.then(
         result -> {
           if (result.equals(Result.ok(new BlobMessage.Pending()))) {
@@ -236,16 +234,15 @@ public final class RemoteCopies {
   private Async<Optional<BlobStatus.Copy>> inspect(Peer peer, BlobId id) {
     Message request = new BlobMessage.Inspect(id);
     return done ->
-        node.routing()
-            .ask(
-                peer,
-                request,
-                INSPECT_TIMEOUT,
-                result ->
-                    done.accept(
-                        result.denial().isPresent()
-                            ? Result.failed(result.denial().get())
-                            : Result.ok(toCopy(peer, result))));
+        routing.ask(
+            peer,
+            request,
+            INSPECT_TIMEOUT,
+            result ->
+                done.accept(
+                    result.denial().isPresent()
+                        ? Result.failed(result.denial().get())
+                        : Result.ok(toCopy(peer, result))));
   }
 
   private static Optional<BlobStatus.Copy> toCopy(Peer peer, Result<Message> response) {

@@ -17,45 +17,25 @@ import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Compares the blob copies that nodes report with one shard of the catalog, for one term. It looks
  * only at the blobs that have changed on either side, and at those on which they differ.
  */
-final class ReportHandler {
-  private final CatalogTable table;
-  private final CopySupervisor supervisor;
-  private final NodeStates nodes;
-  private final NodeReports reports;
-  private final CollectionView items;
-
-  ReportHandler(
-      CatalogTable table,
-      CopySupervisor supervisor,
-      NodeStates nodes,
-      NodeReports reports,
-      CollectionView items) {
-    this.reports = reports;
-    this.items = items;
-    this.table = table;
-    this.supervisor = supervisor;
-    this.nodes = nodes;
-  }
+record ReportHandler(
+    CatalogTable table,
+    CopySupervisor supervisor,
+    NodeStates nodes,
+    NodeReports reports,
+    CollectionView items) {
 
   /** Returns whether some node has a copy of a blob that has neither an entry nor a tombstone. */
   boolean isUnlisted(BlobId id) {
     return table.get(id).isEmpty()
         && reports.listing(id).stream()
-            .anyMatch(
-                report ->
-                    Optional.ofNullable(report.copies.get(id))
-                        .filter(copy -> isUnlisted(report.node, copy))
-                        .isPresent());
-  }
-
-  private boolean isUnlisted(Peer sender, Copy copy) {
-    return judgeWithoutEntry(sender, copy) == Notice.Kind.UNLISTED;
+            .anyMatch(each -> !isDeleted(each.node, Objects.requireNonNull(each.copies.get(id))));
   }
 
   /** Takes in a node's report, and returns how the node's copies differ from the catalog. */
@@ -192,7 +172,7 @@ final class ReportHandler {
   private Optional<Notice.Kind> judge(Peer sender, Copy copy) {
     Optional<Entry> entry = table.get(copy.id());
     if (entry.isEmpty()) {
-      return Optional.of(judgeWithoutEntry(sender, copy));
+      return Optional.of(isDeleted(sender, copy) ? Notice.Kind.DELETED : Notice.Kind.UNLISTED);
     }
     if (!entry.get().isPublished()) {
       return Optional.of(Notice.Kind.PUT_RUNNING);
@@ -207,14 +187,11 @@ final class ReportHandler {
         : Optional.empty();
   }
 
-  private Notice.Kind judgeWithoutEntry(Peer sender, Copy copy) {
-    if (table
+  private boolean isDeleted(Peer sender, Copy copy) {
+    return table
         .tombstone(copy.id())
         .filter(tombstone -> copy.ticket() == 0 || !tombstone.freed().contains(sender.id()))
-        .isPresent()) {
-      return Notice.Kind.DELETED;
-    }
-    return Notice.Kind.UNLISTED;
+        .isPresent();
   }
 
   private Reliance reliance(NodePlan intent, NodeReport sum) {

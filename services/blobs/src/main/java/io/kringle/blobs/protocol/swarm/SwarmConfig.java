@@ -16,7 +16,6 @@ public record SwarmConfig(int maxPeers, int maxConnections, Duration stallTimeou
   /** The limits with which the published figures were measured. */
   public static final SwarmConfig DEFAULT = new SwarmConfig(36, 512, Duration.ofSeconds(60));
 
-  /** Checks the ranges. */
   public SwarmConfig {
     Ranges.atLeast("maxPeers", 2, maxPeers);
     Ranges.atLeast("maxConnections", 2, maxConnections);

@@ -1,27 +1,18 @@
 package io.kringle.blobs.protocol.swarm;
 
 import io.kringle.blobs.messages.BlobId;
-import io.kringle.common.Timer;
+import io.kringle.common.Scheduler;
 import io.kringle.ring.Peer;
-import java.time.Duration;
-import java.util.random.RandomGenerator;
 
 /**
  * Provides time, connections and peer discovery to a node's peer-to-peer transfer of blobs, and
  * learns how its downloads end.
  *
  * <p>{@link Swarms} and its sessions call the host, and are called by it, on one thread. No method
- * of the host or of a {@link PeerConnection} may call back before it returns.
+ * of the host or of a {@link PeerConnection} may call back before it returns. The delay of a timer
+ * may be shorter than a millisecond.
  */
-public interface SwarmHost {
-  /** Returns monotonic time in nanoseconds, with an arbitrary origin. */
-  long now();
-
-  /** Returns the source of all random choices. */
-  RandomGenerator random();
-
-  /** Runs a task after a delay, which may be shorter than a millisecond. */
-  Timer after(Duration delay, Runnable task);
+public interface SwarmHost extends Scheduler {
 
   /**
    * Opens a new connection, which will carry one blob. The host later calls {@link

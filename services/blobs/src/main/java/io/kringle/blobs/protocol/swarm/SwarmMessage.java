@@ -26,7 +26,6 @@ public sealed interface SwarmMessage {
    * @param pieces the sender's verified pieces, as {@link java.util.BitSet#toByteArray}
    */
   record Hello(int version, BlobId blob, Bytes pieces) implements SwarmMessage {
-    /** Checks the ranges. */
     public Hello {
       Ranges.atLeast("version", 1, version);
       Ranges.atMost("the size of pieces", MAX_PIECES / Byte.SIZE, pieces.size());
@@ -40,7 +39,6 @@ public sealed interface SwarmMessage {
    * @param pieces the indexes of the pieces
    */
   record Have(List<Integer> pieces) implements SwarmMessage {
-    /** Checks the size. */
     public Have {
       pieces = Ranges.atMost("pieces", MAX_PIECES, pieces);
     }
@@ -57,7 +55,6 @@ public sealed interface SwarmMessage {
     /** Leaves the choice of pieces to the receiver. */
     public static final int NO_SUGGESTION = -1;
 
-    /** Checks the ranges. */
     public Offer {
       Ranges.within("slots", slots, 1, MAX_SLOTS);
       Ranges.within("suggestion", suggestion, NO_SUGGESTION, MAX_PIECES - 1);
@@ -70,7 +67,6 @@ public sealed interface SwarmMessage {
    * @param pieces at most as many pieces as were offered; none to decline
    */
   record Request(List<Integer> pieces) implements SwarmMessage {
-    /** Checks the size. */
     public Request {
       pieces = Ranges.atMost("pieces", MAX_SLOTS, pieces);
     }

@@ -114,6 +114,7 @@ final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection 
     withheld.add(piece);
     if (withheld.size() == 1) {
       swarm
+          .tracker
           .permitReading(SideConnections.grant(channel()), blob)
           .whenCompleteAsync((permitted, failure) -> checked(failure), traffic::onLoop);
     }

@@ -11,7 +11,6 @@ import io.kringle.blobs.protocol.swarm.Swarms;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.common.BackOff;
 import io.kringle.common.Timer;
-import io.kringle.common.access.Grant;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
@@ -57,7 +56,7 @@ final class SwarmLoop implements SwarmHost {
   private static final Duration MAX_PUSH_DELAY = Duration.ofMillis(500);
 
   final PieceTraffic traffic;
-  private final BlobTracker tracker;
+  final BlobTracker tracker;
   private final Function<BlobId, Optional<BlobFile>> files;
   private final BiFunction<Peer, ChannelHandler, CompletionStage<Channel>> dialer;
   private final RandomGenerator random = new SplittableRandom();
@@ -229,11 +228,6 @@ final class SwarmLoop implements SwarmHost {
 
   ChannelHandler accept(Peer from) {
     return new SwarmChannel(this, connection -> swarms.accept(from, connection));
-  }
-
-  /** Completes normally if a grant permits downloading a blob. */
-  CompletionStage<Boolean> permitReading(Grant grant, BlobId blob) {
-    return tracker.permitReading(grant, blob);
   }
 
   /** Opens a copy in the swarm, if there is one, because a peer asks for it. */
