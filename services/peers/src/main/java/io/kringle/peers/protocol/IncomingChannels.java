@@ -222,10 +222,13 @@ final class IncomingChannels {
         lastResend = world.now();
         outcomes.forEach(outcome -> dialer.send(peer, outcome));
       }
+      sendProgress(poll.poll(), poll.sent());
+    }
+
+    void sendProgress(long poll, long sent) {
+      long received = handled + unhandled();
       dialer.send(
-          peer,
-          new ChannelMessage.Progress(
-              number, poll.poll(), poll.sent(), handled + unhandled(), handled, isFull(1)));
+          peer, new ChannelMessage.Progress(number, poll, sent, received, handled, isFull(1)));
     }
 
     /**
@@ -275,9 +278,7 @@ final class IncomingChannels {
       if (world.now() - lastHeard >= interval && world.links().isHeldUp(peer)) {
         // The sender's polls wait behind a large message, so it needs a sign of life too.
         lastHeard = world.now();
-        dialer.send(
-            peer,
-            new ChannelMessage.Progress(number, 0, 0, handled + unhandled(), handled, isFull(1)));
+        sendProgress(0, 0);
       }
       long left = timeout - (world.now() - lastHeard);
       if (left > 0) {

@@ -15,6 +15,6 @@ public record Introduction(List<Endpoint> addresses, boolean reply) implements L
 
   /** Validates and copies the addresses. */
   public Introduction {
-    addresses = List.copyOf(Ranges.atMost("addresses", MAX_ADDRESSES, addresses));
+    addresses = Ranges.atMost("addresses", MAX_ADDRESSES, addresses);
   }
 }

@@ -44,7 +44,7 @@ public final class OutgoingChannel {
   private final World world;
   private final PeerDialer dialer;
   private final PeersConfig config;
-  private final ChannelCounters counters;
+  private final Counters counters;
   private final Id peer;
   private final long channel;
 
@@ -97,18 +97,20 @@ public final class OutgoingChannel {
    * @param onError turns the code and the body of an expected error into the result
    */
   public record Sender(
-      BooleanSupplier isCancelled, BiFunction<String, Bytes, Result<Bytes>> onError) {
-    /** Creates a caller that needs only the code of an error. */
-    public Sender(BooleanSupplier isCancelled) {
-      this(isCancelled, (code, body) -> Result.failed(Kind.SERVICE_ERROR, code));
-    }
+      BooleanSupplier isCancelled, BiFunction<String, Bytes, Result<Bytes>> onError) {}
+
+  /** Counts the events of all outgoing channels of a node, for its metrics. */
+  static final class Counters {
+    long sent;
+    long resent;
+    long failed;
   }
 
   OutgoingChannel(
       World world,
       PeerDialer dialer,
       PeersConfig config,
-      ChannelCounters counters,
+      Counters counters,
       Id peer,
       long channel) {
     this.world = world;
@@ -125,20 +127,13 @@ public final class OutgoingChannel {
     tick();
   }
 
-  /** Sends a message; {@code done} receives an empty payload when the peer has handled it. */
-  public void send(Bytes payload, Consumer<Result<Bytes>> done) {
-    send(payload, new Sender(() -> false), done);
-  }
-
-  /** Sends a message, unless it is cancelled while it waits. */
+  /**
+   * Sends a message, unless it is cancelled while it waits. {@code done} receives an empty payload
+   * when the peer has handled it.
+   */
   public void send(Bytes payload, Sender sender, Consumer<Result<Bytes>> done) {
     long within = config.channelTimeout().toNanos();
     enqueue(new Pending(false, payload, world.now(), within, sender, done));
-  }
-
-  /** Sends a request, unless it times out while it waits. */
-  public void request(Bytes payload, Duration timeout, Consumer<Result<Bytes>> done) {
-    request(payload, timeout, new Sender(() -> false), done);
   }
 
   /** Sends a request, unless it times out or is cancelled while it waits. */

@@ -34,7 +34,7 @@ public final class PeersLayer implements Layer {
   private PeerDialer dialer;
   private IncomingChannels incoming;
   private final Map<Key, OutgoingChannel> outgoing = new LinkedHashMap<>();
-  private final ChannelCounters counters = new ChannelCounters();
+  private final OutgoingChannel.Counters counters = new OutgoingChannel.Counters();
 
   private record Key(Id peer, long channel) {}
 

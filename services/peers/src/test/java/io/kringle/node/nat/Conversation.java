@@ -3,6 +3,7 @@ package io.kringle.node.nat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure.Kind;
 import io.kringle.common.Result;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.peers.PeersConfig;
@@ -16,6 +17,9 @@ import java.util.List;
 
 /** Sends a numbered peer message every 100 ms, and checks that each arrives once and in order. */
 final class Conversation {
+  private static final OutgoingChannel.Sender SENDER =
+      new OutgoingChannel.Sender(
+          () -> false, (code, body) -> Result.failed(Kind.SERVICE_ERROR, code));
   private final ModelInternet internet;
   private final ModelHost sender;
   private int sent;
@@ -50,7 +54,7 @@ final class Conversation {
   }
 
   private void send(OutgoingChannel channel) {
-    channel.send(Bytes.utf8(String.valueOf(sent++)), this::ok);
+    channel.send(Bytes.utf8(String.valueOf(sent++)), SENDER, this::ok);
     sender.after(Duration.ofMillis(100), () -> send(channel));
   }
 

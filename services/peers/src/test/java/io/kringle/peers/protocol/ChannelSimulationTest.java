@@ -22,6 +22,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ChannelSimulationTest {
+  private static final OutgoingChannel.Sender SENDER =
+      new OutgoingChannel.Sender(
+          () -> false, (code, body) -> Result.failed(Kind.SERVICE_ERROR, code));
   private static final Peer B = ModelNetwork.peer("b");
   private static final int MESSAGES = 400;
   private static final Bytes LARGE = Bytes.of(new byte[KringlePeers.MAX_MESSAGE_BYTES]);
@@ -71,9 +74,9 @@ class ChannelSimulationTest {
             assertThat(outcomes.put(number, describe(result))).isNull();
           };
       if (network.random.nextBoolean()) {
-        channel.send(payload, done);
+        channel.send(payload, SENDER, done);
       } else {
-        channel.request(payload, Duration.ofHours(1), done);
+        channel.request(payload, Duration.ofHours(1), SENDER, done);
       }
       if (i == restartAt) {
         network.start("b", echo);
@@ -125,7 +128,8 @@ class ChannelSimulationTest {
             (request, payload, done) -> network.schedule(5, () -> done.accept(Outcome.OK, LARGE)));
     OutgoingChannel channel = connect(network.start("a", echo));
 
-    channel.request(LARGE, Duration.ofHours(1), result -> outcomes.put(0, describe(result)));
+    channel.request(
+        LARGE, Duration.ofHours(1), SENDER, result -> outcomes.put(0, describe(result)));
     network.run(310_000);
 
     assertThat(outcomes.values()).containsExactly("OK");
@@ -149,15 +153,15 @@ class ChannelSimulationTest {
   void aPayloadThatIsCancelledOrTimesOutWhileItWaitsIsNotSent() {
     OutgoingChannel channel = connectToSlowPeer();
     for (int i = 0; i < ChannelMessage.WINDOW; i++) {
-      channel.send(Bytes.utf8("0"), result -> {});
+      channel.send(Bytes.utf8("0"), SENDER, result -> {});
     }
     channel.send(
         Bytes.utf8("1"),
-        new OutgoingChannel.Sender(() -> true),
+        new OutgoingChannel.Sender(() -> true, SENDER.onError()),
         result -> outcomes.put(1, describe(result)));
     channel.request(
-        Bytes.utf8("2"), Duration.ofMillis(1), result -> outcomes.put(2, describe(result)));
-    channel.send(Bytes.utf8("3"), result -> outcomes.put(3, describe(result)));
+        Bytes.utf8("2"), Duration.ofMillis(1), SENDER, result -> outcomes.put(2, describe(result)));
+    channel.send(Bytes.utf8("3"), SENDER, result -> outcomes.put(3, describe(result)));
 
     network.run(10_000);
 
@@ -173,7 +177,8 @@ class ChannelSimulationTest {
       if (millis == 5_000) {
         results.clear();
       }
-      channel.request(Bytes.utf8("0"), Duration.ofSeconds(1), end -> results.add(describe(end)));
+      channel.request(
+          Bytes.utf8("0"), Duration.ofSeconds(1), SENDER, end -> results.add(describe(end)));
       network.run(1);
     }
 
@@ -190,8 +195,9 @@ class ChannelSimulationTest {
     OutgoingChannel channel = connect(a);
     List<String> results = new ArrayList<>();
     network.partitioned = true;
-    channel.send(Bytes.EMPTY, result -> results.add(describe(result)));
-    channel.request(Bytes.EMPTY, Duration.ofSeconds(1), result -> results.add(describe(result)));
+    channel.send(Bytes.EMPTY, SENDER, result -> results.add(describe(result)));
+    channel.request(
+        Bytes.EMPTY, Duration.ofSeconds(1), SENDER, result -> results.add(describe(result)));
     network.run(61_000);
 
     assertThat(results).containsExactly("TIMEOUT", "OUTCOME_UNKNOWN");
@@ -204,7 +210,7 @@ class ChannelSimulationTest {
     OutgoingChannel channel = connect(network.start("a", echo));
     List<String> results = new ArrayList<>();
     for (int i = 0; i < 19; i++) {
-      channel.send(LARGE, result -> results.add(describe(result)));
+      channel.send(LARGE, SENDER, result -> results.add(describe(result)));
     }
     network.run(120_000);
 
@@ -218,10 +224,10 @@ class ChannelSimulationTest {
         "b", sender -> (request, payload, done) -> handled.add(Integer.valueOf(payload.toUtf8())));
     OutgoingChannel channel = connect(network.start("a", echo));
     for (int i = 0; i < 100; i++) {
-      channel.send(Bytes.utf8(Integer.toString(i)), result -> {});
+      channel.send(Bytes.utf8(Integer.toString(i)), SENDER, result -> {});
     }
-    channel.request(Bytes.utf8("100"), Duration.ofHours(1), result -> {});
-    channel.send(Bytes.utf8("101"), result -> {});
+    channel.request(Bytes.utf8("100"), Duration.ofHours(1), SENDER, result -> {});
+    channel.send(Bytes.utf8("101"), SENDER, result -> {});
     network.run(1_000);
 
     assertThat(handled).isEqualTo(range(100));
@@ -246,8 +252,8 @@ class ChannelSimulationTest {
         };
     ModelNetwork.Node b = network.start("b", sender -> inbox);
     OutgoingChannel channel = connect(network.start("a", echo));
-    channel.send(LARGE, result -> {});
-    channel.send(LARGE, result -> {});
+    channel.send(LARGE, SENDER, result -> {});
+    channel.send(LARGE, SENDER, result -> {});
     network.run(100);
     network.partitioned = true;
     network.run(61_000);
@@ -287,7 +293,7 @@ class ChannelSimulationTest {
     List<String> results = new ArrayList<>();
     OutgoingChannel honest = connect(network.start("a", echo));
     for (int i = 0; i < 10; i++) {
-      honest.request(LARGE, Duration.ofSeconds(5), result -> results.add(describe(result)));
+      honest.request(LARGE, Duration.ofSeconds(5), SENDER, result -> results.add(describe(result)));
     }
     network.run(6_000);
     assertThat(results).hasSize(10).containsOnly("OK");
@@ -300,7 +306,7 @@ class ChannelSimulationTest {
     OutgoingChannel channel = connect(a);
     for (int i = 0; i < PeerDialer.FREQUENT; i++) {
       assertThat(a.layer.list()).isEmpty();
-      channel.send(Bytes.utf8("1"), result -> {});
+      channel.send(Bytes.utf8("1"), SENDER, result -> {});
       network.run(100);
     }
     assertThat(a.layer.list()).singleElement().matches(peer -> peer.remembered());
