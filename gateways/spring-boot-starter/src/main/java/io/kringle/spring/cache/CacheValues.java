@@ -36,8 +36,11 @@ import org.springframework.util.LinkedCaseInsensitiveMap;
  * <p>A value is {@code null}, {@code ["com.example.Order", {...}]}, or a container of values such
  * as {@code ["list", value, value]}. A {@code "row"} is a map that ignores the case of its keys.
  * The fields of an object are read by their declared types.
+ *
+ * @param isResult tests whether a method of the cache can return a value
  */
-final class CacheValues implements KringleCodec {
+record CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable Object> isResult)
+    implements KringleCodec {
   /**
    * Writing and checking a value takes several times its size. More writers than processors gain
    * nothing, and all threads of a web server together could fill the heap.
@@ -46,17 +49,6 @@ final class CacheValues implements KringleCodec {
       new Semaphore(2 * Runtime.getRuntime().availableProcessors());
 
   private static final List<Class<?>> CONTAINERS = List.of(List.class, Set.class, Map.class);
-
-  private final ObjectMapper mapper;
-  private final AllowedTypes types;
-  private final Predicate<@Nullable Object> isResult;
-
-  /** {@code isResult} tests whether a method of the cache can return a value. */
-  CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable Object> isResult) {
-    this.isResult = isResult;
-    this.mapper = mapper;
-    this.types = types;
-  }
 
   @Override
   public byte[] encode(Object cached, Type type) throws IOException {

@@ -16,14 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * number of sessions, and nothing needs cleaning. An entry may outlive its session; the session's
  * own record decides. Thread-safe; all methods block.
  */
-final class PrincipalIndex {
-  private final KringleStore store;
-  private final String prefix;
-
-  PrincipalIndex(KringleStore store, String prefix) {
-    this.store = store;
-    this.prefix = prefix;
-  }
+record PrincipalIndex(KringleStore store, String prefix) {
 
   /** Keeps an entry for at least the given time. A concurrent, shorter extension cannot undo it. */
   void extend(String principal, String id, Duration time, Instant end) {
