@@ -6,13 +6,13 @@ import io.kringle.KringleException;
 import io.kringle.NodeInfo;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
+import io.kringle.common.io.FileTrees;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
@@ -117,7 +117,7 @@ final class BenchRing implements AutoCloseable {
     List<String> arguments = new ArrayList<>(List.of(role.name(), node.endpoint()));
     arguments.addAll(settingsOf(slot));
     String[] words = arguments.toArray(String[]::new);
-    Other other = new Other(slot, OtherProcess.start("io.kringle.bench.BenchNode", words));
+    Other other = new Other(slot, new OtherProcess("io.kringle.bench.BenchNode", words));
     others.add(other);
     return other;
   }
@@ -137,7 +137,7 @@ final class BenchRing implements AutoCloseable {
   void remove(Other other) throws IOException {
     others.remove(other);
     other.process().close();
-    delete(directory.resolve("node-" + other.slot()));
+    FileTrees.delete(directory.resolve("node-" + other.slot()));
   }
 
   Path directory() {
@@ -248,14 +248,6 @@ final class BenchRing implements AutoCloseable {
       other.process().close();
     }
     node.close();
-    delete(directory);
-  }
-
-  static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    FileTrees.delete(directory);
   }
 }

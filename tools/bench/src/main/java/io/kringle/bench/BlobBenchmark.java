@@ -73,14 +73,10 @@ final class BlobBenchmark {
         options.runParts(
             "what",
             Map.of(
-                "limited",
-                () -> benchmark.distribute(rate),
-                "unlimited",
-                () -> benchmark.distribute(0),
-                "large",
-                () -> benchmark.large(rate),
-                "many",
-                benchmark::many));
+                "limited", () -> benchmark.distribute(rate),
+                "unlimited", () -> benchmark.distribute(0),
+                "large", () -> benchmark.large(rate),
+                "many", benchmark::many));
     System.exit(holds ? 0 : 1);
   }
 

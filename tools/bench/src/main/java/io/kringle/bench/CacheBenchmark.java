@@ -62,14 +62,10 @@ public final class CacheBenchmark {
           options.runParts(
               "parts",
               Map.of(
-                  "hit-rate",
-                  benchmark::hitRates,
-                  "fill",
-                  benchmark::fill,
-                  "miss",
-                  benchmark::miss,
-                  "near",
-                  benchmark::near));
+                  "hit-rate", benchmark::hitRates,
+                  "fill", benchmark::fill,
+                  "miss", benchmark::miss,
+                  "near", benchmark::near));
     }
     System.exit(holds ? 0 : 1);
   }

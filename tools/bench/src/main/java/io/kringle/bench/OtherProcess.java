@@ -19,20 +19,15 @@ final class OtherProcess implements AutoCloseable {
   private final BufferedReader output;
   private final String firstLine;
 
-  private OtherProcess(Process process) throws IOException {
-    this.process = process;
+  /** Starts {@code main}, and waits for its line. */
+  OtherProcess(String main, String... arguments) throws IOException {
+    process = Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     output = process.inputReader(StandardCharsets.UTF_8);
     String line = output.readLine();
     if (line == null) {
       throw new IOException("a child process exited before it was ready; see its error output");
     }
     firstLine = line;
-  }
-
-  /** Starts {@code main}, and waits for its line. */
-  static OtherProcess start(String main, String... arguments) throws IOException {
-    return new OtherProcess(
-        Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start());
   }
 
   /**

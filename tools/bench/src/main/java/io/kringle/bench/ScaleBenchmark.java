@@ -1,6 +1,7 @@
 package io.kringle.bench;
 
 import io.kringle.bench.measure.ResultLine;
+import io.kringle.common.io.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public final class ScaleBenchmark {
         child.destroyForcibly();
         child.onExit().join();
       }
-      BenchRing.delete(directory);
+      FileTrees.delete(directory);
     }
     System.exit(holds ? 0 : 1);
   }
@@ -77,7 +78,7 @@ public final class ScaleBenchmark {
   }
 
   private OtherProcess startHost(String name, int nodes) throws IOException {
-    return OtherProcess.start(
+    return new OtherProcess(
         ScaleHost.class.getName(),
         directory.resolve(name).toString(),
         String.valueOf(nodes),

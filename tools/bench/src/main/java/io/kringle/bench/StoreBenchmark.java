@@ -73,12 +73,9 @@ public final class StoreBenchmark {
         options.runParts(
             "parts",
             Map.of(
-                "operations",
-                () -> measureOperations(options),
-                "cached",
-                () -> measureCached(options),
-                "uncached",
-                () -> UncachedLoad.measure(options)));
+                "operations", () -> measureOperations(options),
+                "cached", () -> measureCached(options),
+                "uncached", () -> UncachedLoad.measure(options)));
     System.exit(holds ? 0 : 1);
   }
 

@@ -29,7 +29,7 @@ class ProcessorTimeTest {
   @Test
   void includesCpuTimeOfOtherProcesses() throws IOException {
     long before = ProcessorTime.nanos();
-    try (OtherProcess busy = OtherProcess.start(Busy.class.getName())) {
+    try (OtherProcess busy = new OtherProcess(Busy.class.getName())) {
       assertThat(busy.firstLine()).isEqualTo("done");
       assertThat(ProcessorTime.nanos() - before).isGreaterThan(WORK.toNanos() * 9 / 10);
     }

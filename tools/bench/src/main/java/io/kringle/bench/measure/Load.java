@@ -1,6 +1,7 @@
 package io.kringle.bench.measure;
 
 import io.kringle.KringleFuture;
+import io.kringle.common.io.DaemonThreads;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,13 +40,7 @@ public final class Load {
   public static final int SATURATING = 64;
 
   /** Gives each task a thread, for operations that may block. */
-  public static final Executor THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "load");
-            thread.setDaemon(true);
-            return thread;
-          });
+  public static final Executor THREADS = Executors.newCachedThreadPool(DaemonThreads.named("load"));
 
   private static final byte[] ZEROS = new byte[PAYLOAD];
   private static final Duration TICK = Duration.ofMillis(1);

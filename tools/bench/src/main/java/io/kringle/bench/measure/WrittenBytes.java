@@ -19,15 +19,11 @@ public final class WrittenBytes {
   /** Returns the total. Two readings compare only if no child exited in between. */
   public static long total() {
     ProcessHandle self = ProcessHandle.current();
-    long total = 0;
-    for (ProcessHandle process : Stream.concat(Stream.of(self), self.children()).toList()) {
-      for (String line : lines(process)) {
-        if (line.startsWith(FIELD)) {
-          total += Long.parseLong(line.substring(FIELD.length()));
-        }
-      }
-    }
-    return total;
+    return Stream.concat(Stream.of(self), self.children())
+        .flatMap(process -> lines(process).stream())
+        .filter(line -> line.startsWith(FIELD))
+        .mapToLong(line -> Long.parseLong(line.substring(FIELD.length())))
+        .sum();
   }
 
   private static List<String> lines(ProcessHandle process) {

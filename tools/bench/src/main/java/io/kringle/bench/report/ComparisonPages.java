@@ -116,7 +116,7 @@ public final class ComparisonPages {
     table.append(header);
     for (Contender other : Contender.values()) {
       if (other.counterpart() != other) {
-        table.append(row("**" + other.label + "**", cells.apply(other), cell -> cell));
+        table.append(row("**" + other.label + "**", cells.apply(other)));
       }
     }
     return table.toString();
@@ -142,19 +142,17 @@ public final class ComparisonPages {
   }
 
   private String table(List<Criterion> criteria) {
-    StringBuilder table = new StringBuilder(row("", criteria.stream(), Criterion::label));
+    StringBuilder table = new StringBuilder(row("", criteria.stream().map(Criterion::label)));
     table.append("|---".repeat(criteria.size() + 1)).append("|\n");
     for (Contender system : Contender.values()) {
-      table.append(row(system.label, criteria.stream(), criterion -> cell(criterion, system)));
+      table.append(row(system.label, criteria.stream().map(criterion -> cell(criterion, system))));
     }
     return table.toString();
   }
 
   private String cell(Criterion criterion, Contender system) {
-    return criterion.of(results, system).stream()
-        .mapToObj(criterion::format)
-        .findFirst()
-        .orElse("–");
+    OptionalDouble value = criterion.of(results, system);
+    return value.isPresent() ? criterion.format(value.getAsDouble()) : "–";
   }
 
   private String conditions() {
@@ -176,7 +174,7 @@ public final class ComparisonPages {
     return items.isEmpty() ? "–" : String.join(", ", items);
   }
 
-  private static <T> String row(String name, Stream<T> columns, Function<T, String> cell) {
-    return columns.map(cell).collect(joining(" | ", "| " + name + " | ", " |\n"));
+  private static String row(String name, Stream<String> cells) {
+    return cells.collect(joining(" | ", "| " + name + " | ", " |\n"));
   }
 }
