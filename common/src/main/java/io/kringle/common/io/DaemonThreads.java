@@ -1,6 +1,10 @@
 package io.kringle.common.io;
 
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Creates threads that do not keep the JVM alive. */
 public final class DaemonThreads {
@@ -13,5 +17,15 @@ public final class DaemonThreads {
       thread.setDaemon(true);
       return thread;
     };
+  }
+
+  /** Returns a pool of at most this many threads, each of which ends after the idle time. */
+  public static ThreadPoolExecutor pool(
+      String name, int threads, Duration idle, BlockingQueue<Runnable> queue) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, queue, named(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 }

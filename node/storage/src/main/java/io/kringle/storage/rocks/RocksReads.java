@@ -3,7 +3,6 @@ package io.kringle.storage.rocks;
 import io.kringle.common.Bytes;
 import io.kringle.common.io.DaemonThreads;
 import io.kringle.replication.Reads;
-import io.kringle.storage.ReadMetrics;
 import io.kringle.storage.table.CacheMiss;
 import io.kringle.storage.table.CacheProbe;
 import io.kringle.storage.table.Change;
@@ -20,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -34,11 +32,11 @@ import org.rocksdb.Snapshot;
  * fills the block cache, and returns no data, so it cannot race with writes. The callers bound its
  * queue.
  */
-final class RocksReads implements ReadMetrics, AutoCloseable {
+final class RocksReads implements AutoCloseable {
   /** Serves about 30 000 reads a second from a disk that takes a millisecond. */
   private static final int THREADS = 32;
 
-  private static final long IDLE_SECONDS = 30;
+  private static final Duration IDLE = Duration.ofSeconds(30);
   private static final int READ_AHEAD_BYTES = 512 * 1024;
 
   private final RocksTables tables;
@@ -48,20 +46,14 @@ final class RocksReads implements ReadMetrics, AutoCloseable {
   private final TableReader cache = new FromCache();
   private final FromDisk disk = new FromDisk();
   private final ThreadPoolExecutor pool =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          DaemonThreads.named("kringle-read"));
+      DaemonThreads.pool("kringle-read", THREADS, IDLE, new LinkedBlockingQueue<>());
 
   /** Each load holds a permit, because closing the database beneath one would crash the process. */
   private final Semaphore inUse = new Semaphore(THREADS);
 
-  private final LongAdder misses = new LongAdder();
-  private final LongAdder blocking = new LongAdder();
-  private final LongAdder missNanos = new LongAdder();
+  final LongAdder misses = new LongAdder();
+  final LongAdder blocking = new LongAdder();
+  final LongAdder missNanos = new LongAdder();
   private volatile boolean closed;
   private boolean isReadingAhead;
 
@@ -72,7 +64,6 @@ final class RocksReads implements ReadMetrics, AutoCloseable {
     this.tables = tables;
     this.step = step;
     this.unreadable = unreadable;
-    pool.allowCoreThreadTimeOut(true);
   }
 
   void written(List<Change> changes) {
@@ -191,21 +182,6 @@ final class RocksReads implements ReadMetrics, AutoCloseable {
           };
       load(List.of(unused -> disk.visit(table, span, visitor)), () -> isReadingAhead = false);
     }
-  }
-
-  @Override
-  public long cacheMisses() {
-    return misses.sum();
-  }
-
-  @Override
-  public long blockingReads() {
-    return blocking.sum();
-  }
-
-  @Override
-  public Duration missTime() {
-    return Duration.ofNanos(missNanos.sum());
   }
 
   /** Drops the queued loads, and waits for the running ones. */

@@ -108,7 +108,9 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.reads = new RocksReads(tables, step, this::unreadable);
     this.durableSequence = tables.sequence();
     this.syncThread =
-        options.durability() == Durability.FSYNC ? Optional.of(newSyncThread()) : Optional.empty();
+        options.durability() == Durability.FSYNC
+            ? Optional.of(Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-sync")))
+            : Optional.empty();
     this.syncs = syncThread.map(thread -> new GroupSync(thread, step, this::sync));
   }
 
@@ -160,10 +162,6 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     } catch (IOException | RocksDBException unreadable) {
       return Optional.empty();
     }
-  }
-
-  private static ExecutorService newSyncThread() {
-    return Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-sync"));
   }
 
   @Override
@@ -371,17 +369,17 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public long cacheMisses() {
-    return reads.cacheMisses();
+    return reads.misses.sum();
   }
 
   @Override
   public long blockingReads() {
-    return reads.blockingReads();
+    return reads.blocking.sum();
   }
 
   @Override
   public Duration missTime() {
-    return reads.missTime();
+    return Duration.ofNanos(reads.missNanos.sum());
   }
 
   @Override
@@ -404,7 +402,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     remember(e);
     String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
     return new UncheckedIOException(
-        RocksDamage.isDamage(e)
+        RocksTables.isDamage(e)
             ? new DamagedStorageException(what, e)
             : new StorageFailedException(what, e));
   }

@@ -2,6 +2,7 @@ package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
+import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.table.CacheMiss;
 import io.kringle.storage.table.Change;
@@ -90,9 +91,7 @@ final class RocksTables implements AutoCloseable {
       if (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
         before.deleteNewer();
       }
-      throw RocksDamage.isDamage(e)
-          ? RocksDamage.describe(directory, e)
-          : new IOException(describe(directory, e), e);
+      throw isDamage(e) ? damaged(directory, e) : new IOException(describe(directory, e), e);
     }
   }
 
@@ -128,6 +127,21 @@ final class RocksTables implements AutoCloseable {
 
   static byte[] name(Table table) {
     return table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether a file is corrupt or missing, rather than locked or on a failing disk. */
+  static boolean isDamage(RocksDBException e) {
+    boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+    return isCorrupt || String.valueOf(e.getMessage()).contains("No such file or directory");
+  }
+
+  /** Creates an exception that names the corrupt file and offset, if they can be found. */
+  private static DamagedStorageException damaged(Path directory, RocksDBException e)
+      throws IOException {
+    String position =
+        LogScan.scanDirectory(directory).damage().map(found -> " (" + found + ")").orElse("");
+    return new DamagedStorageException(
+        "storage directory " + directory + " is damaged: " + e.getMessage() + position, e);
   }
 
   private static String describe(Path directory, RocksDBException e) {

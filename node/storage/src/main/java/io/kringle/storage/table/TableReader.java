@@ -7,7 +7,6 @@ import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.StorageReader;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,10 +54,7 @@ public abstract class TableReader implements StorageReader {
 
   @Override
   public final void keys(String prefix, String from, Predicate<String> visitor) {
-    visit(
-        Table.KEYS,
-        Keys.indexed(prefix, from),
-        row -> visitor.test(new String(row.key().array(), StandardCharsets.UTF_8)));
+    visit(Table.KEYS, Keys.indexed(prefix, from), row -> visitor.test(row.key().toUtf8()));
   }
 
   /** {@inheritDoc} Exact on small arcs, and sampled on larger ones: see {@link RecordCount}. */

@@ -29,7 +29,7 @@ public final class NameLookups {
 
   private static final int MAX_THREADS = 16;
   private static final int MAX_QUEUED = 1_024;
-  private static final long IDLE_SECONDS = 10;
+  private static final Duration IDLE = Duration.ofSeconds(10);
 
   private final NameService service;
   private final Duration timeout;
@@ -46,14 +46,8 @@ public final class NameLookups {
     this.service = service;
     this.timeout = timeout;
     threads =
-        new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            DaemonThreads.named("kringle-resolver"));
-    threads.allowCoreThreadTimeOut(true);
+        DaemonThreads.pool(
+            "kringle-resolver", MAX_THREADS, IDLE, new ArrayBlockingQueue<>(MAX_QUEUED));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.kringle.transport.identity;
 import io.kringle.common.io.Pem;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,20 +51,6 @@ final class GroupCredential {
             List.of(),
             List.of());
     return List.of(Certificates.sign(content, key), group);
-  }
-
-  /** Returns the certificate of a group, signed by a ring key. */
-  static X509Certificate issue(
-      SigningKey group,
-      String name,
-      Instant from,
-      Instant until,
-      String ringName,
-      SigningKey ring) {
-    return Certificates.sign(
-        new Certificates.Content(
-            ringName, name, group.publicHalf(), from, until, false, List.of(URI), List.of()),
-        ring);
   }
 
   /** Returns whether the group has signed a certificate, whose key nobody else can use. */

@@ -70,7 +70,11 @@ public final class PeerAuthenticator {
   private volatile Optional<AccessTokens> tokens = Optional.empty();
 
   /** Credentials and their TLS context, which caches the resumable sessions. */
-  private record TlsState(Credentials credentials, SSLContext context) {}
+  private record TlsState(Credentials credentials, SSLContext context) {
+    TlsState(Credentials credentials) {
+      this(credentials, newContext(credentials));
+    }
+  }
 
   /**
    * Creates the authenticator of one node.
@@ -113,7 +117,7 @@ public final class PeerAuthenticator {
   /** Replaces the credentials. A transport then reopens its connections. */
   public void renew(Credentials renewed) {
     members.retain(chain -> accepts(renewed, chain));
-    shown.set(new TlsState(renewed, context(renewed)));
+    shown.set(new TlsState(renewed));
     revocations.retain(renewed.issuers());
     generation.incrementAndGet();
   }
@@ -129,15 +133,10 @@ public final class PeerAuthenticator {
 
   /** If two threads race on first use, both may read the credentials. */
   private TlsState shown() {
-    return shown.updateAndGet(present -> present == null ? firstShown() : present);
+    return shown.updateAndGet(present -> present == null ? new TlsState(source.get()) : present);
   }
 
-  private TlsState firstShown() {
-    Credentials credentials = source.get();
-    return new TlsState(credentials, context(credentials));
-  }
-
-  private static SSLContext context(Credentials credentials) {
+  private static SSLContext newContext(Credentials credentials) {
     try {
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(

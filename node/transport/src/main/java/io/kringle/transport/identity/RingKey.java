@@ -199,8 +199,17 @@ public final class RingKey {
    */
   public Admitted admitGroup(SigningKey group, Admission admission, Instant now) {
     Instant until = now.plus(admission.validity());
-    X509Certificate issued =
-        GroupCredential.issue(group, admission.name(), now.minus(SKEW), until, name(), key);
+    Certificates.Content content =
+        new Certificates.Content(
+            name(),
+            admission.name(),
+            group.publicHalf(),
+            now.minus(SKEW),
+            until,
+            false,
+            List.of(GroupCredential.URI),
+            List.of());
+    X509Certificate issued = Certificates.sign(content, key);
     String pem = group.toPem() + Certificates.toPem(List.of(issued, certificate));
     return new Admitted(group.id(), admission.name(), issued.getSerialNumber(), until, pem);
   }

@@ -1,10 +1,9 @@
 package io.kringle.transport.identity;
 
+import io.kringle.common.BoundedMap;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -16,15 +15,10 @@ final class SeenMembers {
   /** At this number, the chain that was shown longest ago is dropped. */
   private static final int CAPACITY = 16;
 
-  private final Map<PublicKey, List<X509Certificate>> chains = new LinkedHashMap<>();
+  private final BoundedMap<PublicKey, List<X509Certificate>> chains = new BoundedMap<>(CAPACITY);
 
   synchronized void add(List<X509Certificate> chain) {
-    PublicKey key = chain.get(0).getPublicKey();
-    chains.remove(key);
-    if (chains.size() == CAPACITY) {
-      chains.remove(chains.keySet().iterator().next());
-    }
-    chains.put(key, chain);
+    chains.putNewest(chain.get(0).getPublicKey(), chain);
   }
 
   synchronized List<List<X509Certificate>> all() {

@@ -24,7 +24,6 @@ final class HolePunching {
 
   private final NatContext context;
   private final PublicAddress address;
-  private final AddressCandidates candidates;
   private final BoundedMap<Id, Upgrade> upgrades = new BoundedMap<>(MAX_PEERS);
   private final BoundedMap<Id, PunchOffer> offers = new BoundedMap<>(MAX_PEERS);
   private long attempts;
@@ -42,10 +41,9 @@ final class HolePunching {
     }
   }
 
-  HolePunching(NatContext context, PublicAddress address, AddressCandidates candidates) {
+  HolePunching(NatContext context, PublicAddress address) {
     this.context = context;
     this.address = address;
-    this.candidates = candidates;
   }
 
   void pathOpened(Peer peer, PathKind kind) {
@@ -125,7 +123,8 @@ final class HolePunching {
   private void punch(Peer peer, List<Endpoint> addresses) {
     if (mayPunch(peer)) {
       attempts++;
-      candidates
+      context
+          .candidates
           .admit(peer.id(), addresses)
           .forEach(to -> context.sockets().punch(peer.id(), to, DIAL_TIME));
     }

@@ -1,6 +1,7 @@
 package io.kringle.transport.nat;
 
 import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requireBetween;
 import static io.kringle.common.SettingRules.requireTime;
 
 import io.kringle.common.settings.SettingsReader;
@@ -37,10 +38,6 @@ public record NatConfig(
         whenUnreachable);
     requireTime("request-timeout", requestTimeout);
     requireTime("connect-timeout", connectTimeout);
-    require(
-        punchAttempts >= 0 && punchAttempts <= 10,
-        "punch-attempts",
-        "must be between 0 and 10",
-        punchAttempts);
+    requireBetween("punch-attempts", punchAttempts, 0, 10);
   }
 }

@@ -27,6 +27,7 @@ final class NatContext {
   final World world;
   final RingView ring;
   final NatConfig config;
+  final AddressCandidates candidates;
   private final Supplier<? extends Collection<Peer>> members;
 
   /** Bounded by the searches, connection attempts and reservations, which are bounded. */
@@ -43,6 +44,7 @@ final class NatContext {
     this.ring = ring;
     this.config = config;
     this.members = members;
+    this.candidates = new AddressCandidates(world);
   }
 
   Peer self() {

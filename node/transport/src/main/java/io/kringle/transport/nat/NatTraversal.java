@@ -39,7 +39,6 @@ public final class NatTraversal implements NodeLookup {
   private static final int MAX_CONCURRENT = 1024;
 
   private final NatContext context;
-  private final AddressCandidates candidates;
   private final PublicAddress address;
   private final Reservations reservations;
   private final Circuits circuits;
@@ -65,12 +64,11 @@ public final class NatTraversal implements NodeLookup {
       NatConfig config,
       RelayConfig limits) {
     context = new NatContext(world, ring, config, members);
-    candidates = new AddressCandidates(world);
     address = new PublicAddress(context);
     reservations = new Reservations(context, address);
     circuits = new Circuits(context, limits);
     relay = new Relay(context, limits, circuits);
-    punching = new HolePunching(context, address, candidates);
+    punching = new HolePunching(context, address);
     if (!ring.self().endpoint().isDialable()) {
       ring.listen(
           new RingListener() {
@@ -130,7 +128,7 @@ public final class NatTraversal implements NodeLookup {
           failedConnects++;
           end(peer, Result.failed(failure));
         };
-    PathSearch search = new PathSearch(context, address, candidates, peer, hints, failed);
+    PathSearch search = new PathSearch(context, address, peer, hints, failed);
     attempts.put(
         peer.id(), new Attempt(search, earlier == null ? done : earlier.done.andThen(done)));
     if (context.self().endpoint().isDialable() && context.path(peer.id()).isPresent()) {
@@ -202,9 +200,13 @@ public final class NatTraversal implements NodeLookup {
     if (call.ticket().isPresent()) {
       context.sockets().joinCircuit(caller.id(), member.endpoint(), call.ticket().get(), why -> {});
     } else if (caller.endpoint().isDialable()) {
-      candidates.admitAdvertised(caller).forEach(to -> context.sockets().callBack(caller.id(), to));
+      context
+          .candidates
+          .admitAdvertised(caller)
+          .forEach(to -> context.sockets().callBack(caller.id(), to));
     } else {
-      candidates
+      context
+          .candidates
           .admit(caller.id(), call.addresses())
           .forEach(to -> context.sockets().dial(caller.id(), to, why -> {}));
     }

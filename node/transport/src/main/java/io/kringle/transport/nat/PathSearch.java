@@ -34,7 +34,6 @@ final class PathSearch {
 
   private final NatContext context;
   private final PublicAddress address;
-  private final AddressCandidates candidates;
   private final Peer peer;
   private final List<Endpoint> hints;
   private final Consumer<Failure> failed;
@@ -52,13 +51,11 @@ final class PathSearch {
   PathSearch(
       NatContext context,
       PublicAddress address,
-      AddressCandidates candidates,
       Peer peer,
       List<Endpoint> hints,
       Consumer<Failure> failed) {
     this.context = context;
     this.address = address;
-    this.candidates = candidates;
     this.peer = peer;
     this.hints =
         Stream.concat(Stream.of(peer.endpoint()), hints.stream())
@@ -142,7 +139,7 @@ final class PathSearch {
     Peer relay = location.relay();
     lastRelay = Optional.of(relay.id());
     List<Endpoint> fresh = location.addresses().stream().filter(tried::add).toList();
-    candidates.admit(peer.id(), fresh).forEach(this::dial);
+    context.candidates.admit(peer.id(), fresh).forEach(this::dial);
     Duration headStart = fresh.isEmpty() ? Duration.ZERO : HEAD_START;
     if (context.self().endpoint().isDialable() || address.isReachable()) {
       headStart = REVERSAL_HEAD_START;
@@ -175,13 +172,12 @@ final class PathSearch {
             circuitFailed.accept(error.failure().message());
           } else if (result instanceof Result.Ok<Accepted> ok && !ended) {
             lastError = "it did not answer a call through " + relay;
-            ok.value()
-                .ticket()
-                .ifPresent(
-                    ticket ->
-                        context
-                            .sockets()
-                            .joinCircuit(peer.id(), relay.endpoint(), ticket, circuitFailed));
+            Optional<Id> ticket = ok.value().ticket();
+            if (ticket.isPresent()) {
+              context
+                  .sockets()
+                  .joinCircuit(peer.id(), relay.endpoint(), ticket.get(), circuitFailed);
+            }
           }
         });
   }

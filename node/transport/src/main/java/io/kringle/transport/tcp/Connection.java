@@ -202,7 +202,7 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Whether {@link SecureMessage}s may use this connection. */
   boolean isSecure() {
-    return handshake.hasProved(hello().id());
+    return handshake.proof.proves(hello().id());
   }
 
   @Override
@@ -367,7 +367,7 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.OPEN) {
       phase = Phase.RETIRING;
       retiredAt = System.nanoTime();
-      sendGoAway();
+      sendNow(new GoAway());
     }
   }
 
@@ -385,12 +385,8 @@ final class Connection extends ByteToMessageDecoder {
       fail("closed gracefully");
     }
     if (isFirst && path.isWatched()) {
-      sendGoAway();
+      sendNow(new GoAway());
     }
-  }
-
-  private void sendGoAway() {
-    sendNow(new GoAway());
   }
 
   /** Writes a message that bypasses the send queue. */
@@ -467,7 +463,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private void tickOpen(TcpConfig.Timeouts timeouts, long now) {
     Optional<String> failure = activity.failure(channel(), timeouts, path.isWatched(), now);
-    if (handshake.isCertificateInvalid()) {
+    if (handshake.proof.isInvalid()) {
       fail("its certificate has expired, was revoked, or is no longer trusted");
     } else if (failure.isPresent()) {
       fail(failure.get());

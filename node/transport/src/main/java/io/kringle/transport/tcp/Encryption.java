@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -42,16 +41,9 @@ final class Encryption {
   Encryption(PeerAuthenticator authenticator, TcpConfig config) {
     this.authenticator = authenticator;
     this.handshakeMillis = config.timeouts().handshake().toMillis();
-    TcpConfig.Limits limits = config.limits();
+    int maxTasks = config.limits().maxHandshakes() + config.limits().maxConnections();
     this.signatures =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            IDLE.toNanos(),
-            TimeUnit.NANOSECONDS,
-            new ArrayBlockingQueue<>(limits.maxHandshakes() + limits.maxConnections()),
-            DaemonThreads.named("kringle-tls"));
-    signatures.allowCoreThreadTimeOut(true);
+        DaemonThreads.pool("kringle-tls", 1, IDLE, new ArrayBlockingQueue<>(maxTasks));
   }
 
   /** Adds the handlers of a dialled channel; {@code isForced} encrypts it in an open ring too. */

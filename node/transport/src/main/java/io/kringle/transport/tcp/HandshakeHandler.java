@@ -42,7 +42,7 @@ final class HandshakeHandler {
   private final Connection connection;
   private final Optional<Id> wanted;
   private final int dial;
-  private final PeerProof proof;
+  final PeerProof proof;
   final TokenExchange tokens;
   private Optional<String> side = Optional.empty();
   private boolean isOptional;
@@ -203,7 +203,7 @@ final class HandshakeHandler {
       }
     } catch (HandshakeException refused) {
       if (refused.refusal().ring().isPresent() && isClaim(hello)) {
-        context.inbound().claimed(hello.advertised(), reason(refused));
+        context.inbound().claimed(hello.advertised(), refused.refusal().reason());
       }
       refuse(refused.refusal());
       return;
@@ -317,10 +317,6 @@ final class HandshakeHandler {
     refuse(new Refusal(false, text));
   }
 
-  private static String reason(HandshakeException refused) {
-    return Handshake.printable(refused.refusal().reason());
-  }
-
   private void refuse(Refusal refusal) {
     sendRefusal(proof.withEvidence(refusal));
     fail(
@@ -380,21 +376,6 @@ final class HandshakeHandler {
         written.addListener(ChannelFutureListener.CLOSE);
       }
     }
-  }
-
-  /** Whether the peer's certificate has expired or been revoked since the handshake. */
-  boolean isCertificateInvalid() {
-    return proof.isInvalid();
-  }
-
-  /** Whether the handshake has to be repeated, so that the peer sees a renewed certificate. */
-  boolean isOutdated() {
-    return proof.isOutdated();
-  }
-
-  /** Whether the connection is encrypted, and the peer has proved this id. */
-  boolean hasProved(Id id) {
-    return proof.proves(id);
   }
 
   /** Whether this node's greeting named a ring. */

@@ -86,7 +86,9 @@ final class PeerLink {
   /** Adds a frame; returns whether the caller must schedule a flush. */
   boolean add(byte[] message, int length, boolean isSecure) {
     (isSecure ? secure : queue).add(message, length);
-    return markDirty();
+    boolean isFirst = !dirty;
+    dirty = true;
+    return isFirst;
   }
 
   /** Adds all frames of a contact, or drops them all if they do not fit. */
@@ -96,12 +98,6 @@ final class PeerLink {
     } else {
       other.clear();
     }
-  }
-
-  private boolean markDirty() {
-    boolean first = !dirty;
-    dirty = true;
-    return first;
   }
 
   void flush() {

@@ -379,7 +379,7 @@ final class PeerLinks {
     long idle = context.config().timeouts().idle().toNanos();
     return current != null
         && current.isOpen()
-        && (current.handshake.isOutdated()
+        && (current.handshake.proof.isOutdated()
             || (link.isIdle()
                 && now - current.activity.lastUse() > idle
                 && !isKept(link.peer())

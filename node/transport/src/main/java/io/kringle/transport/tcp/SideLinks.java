@@ -126,8 +126,7 @@ final class SideLinks implements ConnectionListener {
 
   @Override
   public Optional<String> refusal(Connection connection, Hello hello) {
-    Peer peer = hello.peer();
-    Id id = peer.id();
+    Id id = hello.id();
     String name = connection.handshake.side().orElseThrow();
     SideProtocol protocol = protocols.get(name);
     if (protocol == null) {
@@ -219,7 +218,7 @@ final class SideLinks implements ConnectionListener {
     long now = System.nanoTime();
     List.copyOf(greeting).forEach(connection -> connection.tick(now));
     for (Connection connection : slots.keySet()) {
-      if (connection.handshake.isCertificateInvalid() || connection.isTokenInvalid()) {
+      if (connection.handshake.proof.isInvalid() || connection.isTokenInvalid()) {
         connection.channel().close();
       }
     }

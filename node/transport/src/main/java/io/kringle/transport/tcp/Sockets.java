@@ -1,6 +1,5 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.common.Result;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.dns.NameLookups;
@@ -105,13 +104,7 @@ final class Sockets {
                 }
               }
             })
-        .childHandler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                accept.accept(channel);
-              }
-            })
+        .childHandler(initializer(accept))
         .bind(at);
   }
 
@@ -217,13 +210,10 @@ final class Sockets {
     NameLookups.SYSTEM
         .lookUp(at.host())
         .thenAcceptAsync(
-            answer -> {
-              if (answer instanceof Result.Ok<List<InetAddress>> ok) {
-                found.accept(new InetSocketAddress(ok.value().get(0), at.port()));
-              } else if (answer instanceof Result.Failed<List<InetAddress>> unknown) {
-                failed.accept(unknown.failure().message());
-              }
-            },
+            answer ->
+                answer.ifOkOrElse(
+                    all -> found.accept(new InetSocketAddress(all.get(0), at.port())),
+                    unknown -> failed.accept(unknown.message())),
             loop);
   }
 
@@ -281,12 +271,15 @@ final class Sockets {
         .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
-        .handler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                init.accept(channel);
-              }
-            });
+        .handler(initializer(init));
+  }
+
+  private static ChannelHandler initializer(Consumer<Channel> init) {
+    return new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        init.accept(channel);
+      }
+    };
   }
 }

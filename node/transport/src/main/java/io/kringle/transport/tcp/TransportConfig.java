@@ -1,6 +1,7 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.common.HeapShares;
+import io.kringle.common.Ranges;
 import io.kringle.common.SettingRules;
 
 /** The settings below {@code kringle.transport}, as {@code reference.conf} describes them. */
@@ -11,11 +12,7 @@ public record TransportConfig(int maxConnections, int maxConnectionsPerAddress, 
   private static final int MIN_CONNECTIONS = 16;
 
   public TransportConfig {
-    SettingRules.require(
-        maxConnections >= MIN_CONNECTIONS,
-        "max-connections",
-        "must be at least " + MIN_CONNECTIONS,
-        maxConnections);
+    Ranges.atLeast("max-connections", MIN_CONNECTIONS, maxConnections);
     SettingRules.requirePositive("max-connections-per-address", maxConnectionsPerAddress);
     SettingRules.requirePositive("max-clients", maxClients);
   }

@@ -171,7 +171,10 @@ public final class PeerProof {
     return new Refusal(refusal.permanent(), refusal.ring(), reason);
   }
 
-  /** Whether this node has renewed its own credentials since the connection began. */
+  /**
+   * Whether this node has renewed its own credentials since the connection began. The handshake
+   * must then be repeated, so that the peer sees the new certificate.
+   */
   public boolean isOutdated() {
     return generation != authenticator.generation();
   }

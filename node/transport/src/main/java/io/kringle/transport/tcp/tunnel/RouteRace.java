@@ -77,7 +77,7 @@ final class RouteRace {
   void start(Dialer direct) {
     long begun = System.nanoTime();
     Duration headStart = plan.needsEntry() ? HEAD_START.dividedBy(10) : HEAD_START;
-    after(plan.timeout(), this::giveUp);
+    timers.add(loop.schedule(this::giveUp, plan.timeout().toNanos(), TimeUnit.NANOSECONDS));
     nextAfter(headStart.plus(plan.pause()));
     attempt(
         direct,
@@ -113,10 +113,6 @@ final class RouteRace {
     }
     next = loop.schedule(this::tryNextEntry, delay.toNanos(), TimeUnit.NANOSECONDS);
     timers.add(next);
-  }
-
-  private void after(Duration delay, Runnable task) {
-    timers.add(loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   private void failed(Endpoint address, DialFailure failure, Runnable afterFailure) {
