@@ -81,7 +81,7 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
       try {
         erased.invokeExact(out, value);
       } catch (Throwable thrown) {
-        throw Unchecked.rethrow(thrown);
+        throw rethrow(thrown);
       }
     };
   }
@@ -92,8 +92,20 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
       try {
         return (Object) erased.invokeExact(in);
       } catch (Throwable thrown) {
-        throw Unchecked.rethrow(thrown);
+        throw rethrow(thrown);
       }
     };
+  }
+
+  /** Rethrows the unchecked exception of a handle; returns an error to throw for a checked one. */
+  static AssertionError rethrow(Throwable thrown) {
+    if (thrown instanceof RuntimeException exception) {
+      throw exception;
+    }
+    if (thrown instanceof Error error) {
+      throw error;
+    }
+    return new AssertionError(
+        "a record's constructor or accessor threw a checked exception", thrown);
   }
 }

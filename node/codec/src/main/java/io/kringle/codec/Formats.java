@@ -55,22 +55,14 @@ final class Formats {
     if (type instanceof ParameterizedType generic && generic.getRawType() == Optional.class) {
       return optional(of(generic.getActualTypeArguments()[0]));
     }
-    if (type instanceof Class<?> plain) {
-      return ofClass(plain);
+    if (type instanceof Class<?> plain && plain.isEnum()) {
+      return constant(plain.asSubclass(Enum.class));
     }
-    throw new IllegalArgumentException(
-        "the wire protocol cannot serialize the type " + type.getTypeName());
-  }
-
-  private static Format ofClass(Class<?> type) {
-    if (type.isEnum()) {
-      return constant(type.asSubclass(Enum.class));
+    if (type instanceof Class<?> plain && plain.isRecord()) {
+      return nested(plain.asSubclass(Record.class));
     }
-    if (type.isRecord()) {
-      return nested(type.asSubclass(Record.class));
-    }
-    if (type.isInterface() && type.isSealed()) {
-      return sealed(type);
+    if (type instanceof Class<?> plain && plain.isInterface() && plain.isSealed()) {
+      return sealed(plain);
     }
     throw new IllegalArgumentException(
         "the wire protocol cannot serialize the type " + type.getTypeName());

@@ -86,7 +86,7 @@ final class RecordShape extends Serializer<Record> {
     try {
       handle.invokeExact(out, value);
     } catch (Throwable thrown) {
-      throw Unchecked.rethrow(thrown);
+      throw Format.rethrow(thrown);
     }
     out.leave();
   }
@@ -108,7 +108,7 @@ final class RecordShape extends Serializer<Record> {
       in.leave();
       return value;
     } catch (Throwable thrown) {
-      throw Unchecked.rethrow(thrown);
+      throw Format.rethrow(thrown);
     }
   }
 

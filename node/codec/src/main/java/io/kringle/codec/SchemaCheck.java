@@ -5,8 +5,6 @@ import io.kringle.ring.Schema;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -14,7 +12,6 @@ import java.util.Set;
 final class SchemaCheck {
   private final Schema schema;
   private final Set<Class<?>> seen = new LinkedHashSet<>();
-  private final Deque<Class<? extends Record>> waiting = new ArrayDeque<>();
 
   private SchemaCheck(Schema schema) {
     this.schema = schema;
@@ -27,11 +24,7 @@ final class SchemaCheck {
    *     interface has no number
    */
   static void check(Schema schema) {
-    SchemaCheck check = new SchemaCheck(schema);
-    schema.types().values().forEach(check::visit);
-    while (!check.waiting.isEmpty()) {
-      check.components(check.waiting.remove());
-    }
+    schema.types().values().forEach(new SchemaCheck(schema)::visit);
   }
 
   private void components(Class<? extends Record> type) {
@@ -48,7 +41,7 @@ final class SchemaCheck {
       }
     } else if (type instanceof Class<?> plain && plain != Message.class && seen.add(plain)) {
       if (plain.isRecord()) {
-        waiting.add(plain.asSubclass(Record.class));
+        components(plain.asSubclass(Record.class));
       } else if (plain.isSealed()) {
         permitted(plain, plain);
       }
