@@ -3,8 +3,6 @@ package io.kringle.ring.membership;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,18 +37,11 @@ final class ArcTakeover {
 
   /** Returns the peers whose heir departed shortly after them, and whose ids this node inherits. */
   List<Peer> claim(LeafSet remaining, long now) {
-    List<Peer> mine = new ArrayList<>();
-    Iterator<Map.Entry<Peer, Long>> all = left.entrySet().iterator();
-    while (all.hasNext()) {
-      Map.Entry<Peer, Long> departed = all.next();
-      Peer peer = departed.getKey();
-      if (now - departed.getValue() > window || remaining.contains(peer.id())) {
-        all.remove();
-      } else if (remaining.closest(peer.id()).equals(self)) {
-        all.remove();
-        mine.add(peer);
-      }
-    }
+    left.values().removeIf(at -> now - at > window);
+    left.keySet().removeIf(peer -> remaining.contains(peer.id()));
+    List<Peer> mine =
+        left.keySet().stream().filter(peer -> remaining.closest(peer.id()).equals(self)).toList();
+    mine.forEach(left::remove);
     return mine;
   }
 }

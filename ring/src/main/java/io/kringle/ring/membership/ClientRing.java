@@ -81,7 +81,7 @@ public final class ClientRing implements Membership {
     this.remembered = remembered;
     search = new ClientSearch(world, self.endpoint(), remembered);
     probes = new ClientProbes(world, config.probeTimeout(), new ProbeListener());
-    members = new KnownMembers(world, RingConfig.REMEMBER_DEAD);
+    members = new KnownMembers(world);
     leaves = LeafSet.alone(self, config.leafSetSize());
   }
 

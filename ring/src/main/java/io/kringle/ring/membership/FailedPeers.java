@@ -3,10 +3,7 @@ package io.kringle.ring.membership;
 import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Remembers the peers that recently died or left, so that stale gossip does not cause new probes.
@@ -18,13 +15,8 @@ final class FailedPeers {
   private static final int CAPACITY = 256;
 
   private final BoundedMap<Id, FailedPeer> byId = new BoundedMap<>(CAPACITY);
-  private final long lasts;
 
   private record FailedPeer(Peer peer, long at) {}
-
-  FailedPeers(Duration lasts) {
-    this.lasts = lasts.toNanos();
-  }
 
   void add(Peer peer, long now) {
     byId.putNewest(peer.id(), new FailedPeer(peer, now));
@@ -50,15 +42,12 @@ final class FailedPeers {
         .toList();
   }
 
-  Optional<Peer> find(Id id) {
-    return Optional.ofNullable(byId.get(id)).map(FailedPeer::peer);
+  boolean containsId(Id id) {
+    return byId.containsKey(id);
   }
 
   void expire(long now) {
-    Iterator<FailedPeer> oldestFirst = byId.values().iterator();
-    while (oldestFirst.hasNext() && now - oldestFirst.next().at() >= lasts) {
-      oldestFirst.remove();
-    }
+    byId.values().removeIf(failed -> now - failed.at() >= RingConfig.REMEMBER_DEAD.toNanos());
   }
 
   int size() {

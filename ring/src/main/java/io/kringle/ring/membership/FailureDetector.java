@@ -11,7 +11,7 @@ import java.util.Optional;
  * Sends heartbeats to the predecessor, and probes the successor when it has been silent for too
  * long. So every node is watched by exactly one other.
  */
-final class FailureDetector {
+final class FailureDetector implements RingListener {
   private final MembershipContext node;
   private final Duration tick;
   private Optional<Timer> watch = Optional.empty();
@@ -19,15 +19,15 @@ final class FailureDetector {
   FailureDetector(MembershipContext node) {
     this.node = node;
     this.tick = node.config.heartbeat().dividedBy(2);
-    node.leafSet.listen(
-        new RingListener() {
-          @Override
-          public void leafSetChanged(LeafSet before, LeafSet after) {
-            if (!before.successor().equals(after.successor())) {
-              watch.ifPresent(FailureDetector.this::watchAnother);
-            }
-          }
-        });
+  }
+
+  /** Checks a new successor early, since it may have died together with the old one. */
+  @Override
+  public void leafSetChanged(LeafSet before, LeafSet after) {
+    if (watch.isPresent() && !before.successor().equals(after.successor())) {
+      watch.get().cancel();
+      watchFor(node.config.probeTimeout());
+    }
   }
 
   /** Starts after a random fraction of a tick, so that heartbeats do not synchronize. */
@@ -51,12 +51,6 @@ final class FailureDetector {
       node.traffic.send(
           leaves.predecessor(), new RingMessage.Heartbeat(leaves.sharedWithPredecessor()));
     }
-  }
-
-  /** Checks a new successor early, since it may have died together with the old one. */
-  private void watchAnother(Timer timer) {
-    timer.cancel();
-    watchFor(node.config.probeTimeout());
   }
 
   private void watchFor(Duration delay) {

@@ -9,10 +9,12 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Searches for overlooked nodes when the nearest known ring neighbour is improbably far away.
@@ -28,7 +30,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Invariant: while a wide gap exists, a timer is set.
  */
-final class GapSearch {
+final class GapSearch implements RingListener {
   /** The minimum width of a suspicious gap, as a multiple of the median distance between leaves. */
   private static final int WIDE = 24;
 
@@ -50,19 +52,17 @@ final class GapSearch {
   GapSearch(MembershipContext node, JoinHandler joinHandler) {
     this.node = node;
     this.joinHandler = joinHandler;
-    node.leafSet.listen(
-        new RingListener() {
-          @Override
-          public void leafSetChanged(LeafSet before, LeafSet after) {
-            boolean others =
-                !before.successor().equals(after.successor())
-                    || !before.predecessor().equals(after.predecessor());
-            if (running && (others || timer.isEmpty())) {
-              interval = MIN_INTERVAL;
-              schedule();
-            }
-          }
-        });
+  }
+
+  @Override
+  public void leafSetChanged(LeafSet before, LeafSet after) {
+    boolean others =
+        !before.successor().equals(after.successor())
+            || !before.predecessor().equals(after.predecessor());
+    if (running && (others || timer.isEmpty())) {
+      interval = MIN_INTERVAL;
+      schedule();
+    }
   }
 
   void start() {
@@ -94,7 +94,7 @@ final class GapSearch {
           .limit(CONCURRENCY)
           .forEach(node.probes::begin);
       joinHandler
-          .nextHopFinder()
+          .nextHopFinder
           .towards(gap.somewhere(node.world.random()), gap::holds)
           .ifPresent(node.probes::begin);
     }
@@ -129,20 +129,13 @@ final class GapSearch {
 
   private List<Gap> wideGaps() {
     LeafSet leaves = node.leaves();
-    List<Gap> wide = new ArrayList<>();
-    if (leaves.peers().size() >= MIN_LEAVES) {
-      Id self = leaves.self().id();
-      double max = WIDE * medianDistance(leaves);
-      for (Gap gap :
-          List.of(
-              new Gap(self, leaves.successor().id(), true),
-              new Gap(self, leaves.predecessor().id(), false))) {
-        if (gap.length().fraction() > max) {
-          wide.add(gap);
-        }
-      }
+    if (leaves.peers().size() < MIN_LEAVES) {
+      return List.of();
     }
-    return wide;
+    Gap after = new Gap(node.self.id(), leaves.successor().id(), true);
+    Gap before = new Gap(node.self.id(), leaves.predecessor().id(), false);
+    double max = WIDE * medianDistance(leaves);
+    return Stream.of(after, before).filter(gap -> gap.length().fraction() > max).toList();
   }
 
   /** Returns the median distance between adjacent leaves of the same side. */
@@ -153,8 +146,8 @@ final class GapSearch {
         distances.add(side.get(i).id().distanceTo(side.get(i - 1).id()).fraction());
       }
     }
-    double[] sorted = distances.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-    return sorted[sorted.length / 2];
+    Collections.sort(distances);
+    return distances.get(distances.size() / 2);
   }
 
   void checkInvariants() {

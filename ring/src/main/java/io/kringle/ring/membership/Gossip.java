@@ -50,12 +50,8 @@ final class Gossip {
 
   /** Probes the mentioned peers that would be leaves; returns whether there were any. */
   boolean consider(List<Peer> mentioned) {
-    List<Peer> credible = new ArrayList<>();
-    for (Peer peer : shortened(mentioned)) {
-      if (!node.failedPeers.contains(peer) && node.leafSet.wants(peer)) {
-        credible.add(peer);
-      }
-    }
+    List<Peer> credible = new ArrayList<>(shortened(mentioned));
+    credible.removeIf(peer -> node.failedPeers.contains(peer) || !node.leafSet.wants(peer));
     if (credible.isEmpty()) {
       return false;
     }
@@ -108,12 +104,10 @@ final class Gossip {
 
   /** Replaces a dropped leaf, by asking the farthest remaining leaf on its side for more peers. */
   void repair(LeafSet before, Peer dropped) {
-    boolean wasClockwise = before.clockwise().contains(dropped);
-    boolean wasCounterClockwise = before.counterClockwise().contains(dropped);
-    if (wasClockwise) {
+    if (before.clockwise().contains(dropped)) {
       askFarthest(before.clockwise(), before.counterClockwise());
     }
-    if (wasCounterClockwise) {
+    if (before.counterClockwise().contains(dropped)) {
       askFarthest(before.counterClockwise(), before.clockwise());
     }
   }

@@ -23,19 +23,11 @@ final class JoinHandler {
 
   private final MembershipContext node;
   private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
-  private NextHopFinder nextHopFinder;
+  NextHopFinder nextHopFinder;
 
   JoinHandler(MembershipContext node) {
     this.node = node;
     this.nextHopFinder = (target, usable) -> node.leaves().closerLeaf(target, usable);
-  }
-
-  void nextHopFinder(NextHopFinder better) {
-    nextHopFinder = better;
-  }
-
-  NextHopFinder nextHopFinder() {
-    return nextHopFinder;
   }
 
   /** Forwards the request, answers it, or holds it until it is known whether the id is free. */

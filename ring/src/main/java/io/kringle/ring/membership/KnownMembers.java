@@ -22,13 +22,11 @@ final class KnownMembers {
   private static final int CAPACITY = 256;
 
   private final World world;
-  private final long rememberDeadNanos;
   private final BoundedMap<Id, Peer> live = BoundedMap.lru(CAPACITY);
   private final BoundedMap<Id, Long> diedAt = new BoundedMap<>(CAPACITY);
 
-  KnownMembers(World world, Duration rememberDead) {
+  KnownMembers(World world) {
     this.world = world;
-    this.rememberDeadNanos = rememberDead.toNanos();
   }
 
   /** Adds a member that another node has named, unless it is dead. */
@@ -62,7 +60,7 @@ final class KnownMembers {
 
   /** Forgets the deaths that have not been confirmed for a while. */
   void expire() {
-    diedAt.values().removeIf(at -> world.now() - at > rememberDeadNanos);
+    diedAt.values().removeIf(at -> world.now() - at > RingConfig.REMEMBER_DEAD.toNanos());
   }
 
   Optional<Peer> find(Id id) {

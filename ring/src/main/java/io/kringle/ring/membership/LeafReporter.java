@@ -45,7 +45,7 @@ final class LeafReporter {
   }
 
   void died(Peer peer, String reason) {
-    gone(peer);
+    absent.putNewest(peer.id(), peer);
     diedAt.put(peer, world.now());
     world.report(Event.of("node-dead").with(peer).with("reason", reason));
   }
@@ -56,11 +56,7 @@ final class LeafReporter {
   }
 
   void left(Peer peer) {
-    gone(peer);
-    world.report(Event.of("node-left").with(peer));
-  }
-
-  private void gone(Peer peer) {
     absent.putNewest(peer.id(), peer);
+    world.report(Event.of("node-left").with(peer));
   }
 }

@@ -13,26 +13,18 @@ final class LeafUpdater {
   private final Gossip gossip;
   private final JoinHandler joinHandler;
   private final RingMembership membership;
-  private final LeafReporter reporter;
-  private final PeerZones zones = new PeerZones();
 
   LeafUpdater(
       MembershipContext node,
       RingMaintenance maintenance,
       JoinHandler joinHandler,
-      RingMembership membership,
-      LeafReporter reporter) {
+      RingMembership membership) {
     this.node = node;
     this.maintenance = maintenance;
     this.gossip = maintenance.gossip;
     this.joinHandler = joinHandler;
     this.membership = membership;
-    this.reporter = reporter;
-    zones.heard(node.self, node.config.zone(), node.leaves());
-  }
-
-  String zoneOf(Peer peer) {
-    return zones.of(peer);
+    node.zones.heard(node.self, node.config.zone(), node.leaves());
   }
 
   /** Handles a message while this node is a member, or is announcing itself. */
@@ -81,7 +73,7 @@ final class LeafUpdater {
    * has announced it.
    */
   private void onProbe(Peer from, RingMessage.Probe probe) {
-    zones.heard(from, probe.zone(), node.leaves());
+    node.zones.heard(from, probe.zone(), node.leaves());
     if (membership.isActive() || probe.leaves().contains(node.self)) {
       node.probes.answered(from);
     }
@@ -94,7 +86,7 @@ final class LeafUpdater {
 
   /** Handles a probe reply, which shows that the peer knows this node. */
   private void onProbeReply(Peer from, RingMessage.ProbeReply reply) {
-    zones.heard(from, reply.zone(), node.leaves());
+    node.zones.heard(from, reply.zone(), node.leaves());
     node.probes.answered(from);
     markAlive(from, reply.active(), true, reply.leaves());
   }
@@ -118,7 +110,7 @@ final class LeafUpdater {
       gossip.spread();
     }
     if (admitted && !isLeafAlready && isActive) {
-      reporter.arrived(from, between);
+      node.reporter.arrived(from, between);
     }
     gossip.consider(leaves);
     if (active) {
@@ -137,7 +129,7 @@ final class LeafUpdater {
   private void left(Peer from, RingMessage.Leaving leaving) {
     node.probes.end(from);
     if (node.leafSet.isLeaf(from)) {
-      reporter.left(from);
+      node.reporter.left(from);
     }
     markDead(from);
     if (leaving.permanent()) {
@@ -156,7 +148,7 @@ final class LeafUpdater {
       node.remembered.failed(peer.endpoint());
       boolean leaf = node.leafSet.isLeaf(peer);
       if (leaf && membership.isActive()) {
-        reporter.died(peer, reason);
+        node.reporter.died(peer, reason);
       }
       markDead(peer);
       if (leaf) {

@@ -57,7 +57,7 @@ final class LiveLeafSet {
 
   /** Adds a live peer if it is near enough; returns whether the leaf set changed. */
   boolean admit(Peer peer) {
-    if (peer.id().equals(leaves.self().id()) || !wants(peer)) {
+    if (isSelf(peer) || !wants(peer)) {
       return false;
     }
     Optional<Peer> previous =

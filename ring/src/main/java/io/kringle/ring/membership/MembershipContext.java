@@ -13,9 +13,11 @@ final class MembershipContext {
   final RememberedPeers remembered;
   final ContactPoints contacts;
   final LeafTraffic traffic;
-  final FailedPeers failedPeers = new FailedPeers(RingConfig.REMEMBER_DEAD);
+  final FailedPeers failedPeers = new FailedPeers();
   final LiveLeafSet leafSet;
   final Probes probes;
+  final LeafReporter reporter;
+  final PeerZones zones = new PeerZones();
 
   MembershipContext(
       World world,
@@ -33,6 +35,7 @@ final class MembershipContext {
     this.traffic = new LeafTraffic(world);
     this.leafSet = new LiveLeafSet(world, config, alone);
     this.probes = new Probes(world, config, traffic, probe, verdict);
+    this.reporter = new LeafReporter(world);
   }
 
   LeafSet leaves() {

@@ -208,10 +208,6 @@ public final class RememberedPeers {
 
   /** Among equally cold peers, returns the least recently reached. */
   private Id coldest() {
-    Entry coldest = entries.values().iterator().next();
-    for (Entry entry : entries.values()) {
-      coldest = entry.warmth() < coldest.warmth() ? entry : coldest;
-    }
-    return coldest.peer().id();
+    return Collections.min(entries.values(), Comparator.comparingDouble(Entry::warmth)).peer().id();
   }
 }

@@ -28,7 +28,6 @@ public final class Ring implements Membership {
   private final RingMembership membership;
   private final LeafUpdater updater;
   private final OtherRings otherRings;
-  private final LeafReporter reporter;
 
   /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
@@ -50,9 +49,8 @@ public final class Ring implements Membership {
     node = new MembershipContext(world, config, alone, remembered, this::probe, this::unanswered);
     joinHandler = new JoinHandler(node);
     maintenance = new RingMaintenance(node, joinHandler);
-    reporter = new LeafReporter(world);
-    membership = new RingMembership(node, maintenance, joinHandler, reporter);
-    updater = new LeafUpdater(node, maintenance, joinHandler, membership, reporter);
+    membership = new RingMembership(node, maintenance, joinHandler);
+    updater = new LeafUpdater(node, maintenance, joinHandler, membership);
     otherRings = new OtherRings(world, node.contacts.seeds);
     node.leafSet.listen(otherRings);
   }
@@ -262,7 +260,7 @@ public final class Ring implements Membership {
    * or another node has taken their address.
    */
   public List<Peer> recentlyDead() {
-    return reporter.recentlyDead();
+    return node.reporter.recentlyDead();
   }
 
   /** Describes each seed that belongs to another ring, in one line. */
@@ -295,10 +293,9 @@ public final class Ring implements Membership {
 
   /** Installs a faster route for join requests than along the leaves. */
   public void nextHopFinder(NextHopFinder better) {
-    joinHandler.nextHopFinder(better);
+    joinHandler.nextHopFinder = better;
   }
 
-  /** Returns the id of this node's ring; empty until it is known. */
   @Override
   public Optional<Id> ringId() {
     return membership.ringId();
@@ -326,13 +323,13 @@ public final class Ring implements Membership {
 
   @Override
   public boolean isFailed(Id peer) {
-    return node.failedPeers.find(peer).isPresent() && !leafSet().contains(peer);
+    return node.failedPeers.containsId(peer) && !leafSet().contains(peer);
   }
 
   /** In a public ring, an attacker who declared a zone of its own would attract replicas. */
   @Override
   public String zoneOf(Peer peer) {
-    return leafSet().isLimited() ? "" : updater.zoneOf(peer);
+    return leafSet().isLimited() ? "" : node.zones.of(peer);
   }
 
   @Override

@@ -27,7 +27,7 @@ final class RingMaintenance {
     partitionSearch = new PartitionSearch(node);
     returnAnnouncer = new ReturnAnnouncer(node);
     seedWatch = new SeedWatch(node);
-    node.leafSet.listen(seedWatch);
+    List.of(detector, gapSearch, seedWatch).forEach(node.leafSet::listen);
   }
 
   void start() {

@@ -64,7 +64,6 @@ final class RingMembership {
   private final MembershipContext node;
   private final RingMaintenance maintenance;
   private final JoinHandler joinHandler;
-  private final LeafReporter reporter;
   private final ContactPoints contacts;
 
   /** Outlasts an attempt, because a vote binds the node for as long as it runs. */
@@ -81,15 +80,10 @@ final class RingMembership {
   /** Whether the node may now serve alone if it finds no other node. */
   private boolean mayBeAlone;
 
-  RingMembership(
-      MembershipContext node,
-      RingMaintenance maintenance,
-      JoinHandler joinHandler,
-      LeafReporter reporter) {
+  RingMembership(MembershipContext node, RingMaintenance maintenance, JoinHandler joinHandler) {
     this.node = node;
     this.maintenance = maintenance;
     this.joinHandler = joinHandler;
-    this.reporter = reporter;
     contacts = node.contacts;
   }
 
@@ -223,7 +217,7 @@ final class RingMembership {
     state = State.ACTIVE;
     maintenance.start();
     node.leafSet.each(RingListener::joined);
-    reporter.entered(ringId.orElseThrow(), node.leaves());
+    node.reporter.entered(ringId.orElseThrow(), node.leaves());
     finish(Result.ok(ringId.orElseThrow()));
   }
 
