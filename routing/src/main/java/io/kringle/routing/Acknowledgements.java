@@ -7,7 +7,6 @@ import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Acks;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +82,8 @@ final class Acknowledgements {
 
   private void flushAll() {
     waiting = false;
-    for (Iterator<Owed> each = owed.values().iterator(); each.hasNext(); ) {
-      each.next().send();
-      each.remove();
-    }
+    owed.values().forEach(Owed::send);
+    owed.clear();
   }
 
   void checkInvariants() {

@@ -1,7 +1,6 @@
 package io.kringle.routing;
 
 import io.kringle.common.Deadline;
-import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
@@ -13,7 +12,6 @@ import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Referral;
-import io.kringle.routing.table.NextHop;
 import io.kringle.routing.table.RoutingContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -35,7 +33,7 @@ import java.util.Set;
  * <p>Invariant: at most {@code maxParked} messages are parked, each until its deadline or the next
  * change of the leaves.
  */
-final class Forwarder {
+final class Forwarder implements RingListener {
   /** More hops than any ring needs; ends routing loops. */
   static final int MAX_HOPS = 32;
 
@@ -49,12 +47,10 @@ final class Forwarder {
   private static final int MAX_DOUBLINGS = 3;
 
   private final RoutingContext node;
-  private final NextHop nextHop;
   private final Upcalls upcalls;
   private final LocalDelivery localDelivery;
   private final Acknowledgements acknowledgements;
   private final UnacknowledgedHops unacknowledged;
-  private final DeferredCalls deferred;
   private final OriginRetransmitter retransmitter;
   private final RouterCounters counters;
   private final int maxParked;
@@ -62,45 +58,39 @@ final class Forwarder {
 
   Forwarder(
       RoutingContext node,
-      NextHop nextHop,
       Upcalls upcalls,
       LocalDelivery localDelivery,
       Acknowledgements acknowledgements,
       UnacknowledgedHops unacknowledged,
-      DeferredCalls deferred,
       OriginRetransmitter retransmitter,
       RouterCounters counters,
       RouterConfig config) {
     this.node = node;
-    this.nextHop = nextHop;
     this.upcalls = upcalls;
     this.localDelivery = localDelivery;
     this.acknowledgements = acknowledgements;
     this.unacknowledged = unacknowledged;
-    this.deferred = deferred;
     this.retransmitter = retransmitter;
     this.counters = counters;
     this.maxParked = config.maxInFlight();
-    node.ring.listen(
-        new RingListener() {
-          @Override
-          public void leafSetChanged(LeafSet before, LeafSet after) {
-            if (!parked.isEmpty()) {
-              deferred.add(Forwarder.this::wakeAll);
-            }
-          }
-        });
+  }
+
+  @Override
+  public void leafSetChanged(LeafSet before, LeafSet after) {
+    if (!parked.isEmpty()) {
+      node.deferred.add(this::wakeAll);
+    }
   }
 
   /** Sends a local message. Handlers and hooks run in a later step, never within the call. */
   void begin(RoutedMessage routed) {
     if (routed.holder().filter(node.ring.self()::equals).isPresent()) {
-      deferred.add(() -> localDelivery.deliver(routed));
+      node.deferred.add(() -> localDelivery.deliver(routed));
       return;
     }
     Optional<Peer> next = next(routed);
     if (next.isEmpty() || upcalls.hookOf(routed).isPresent()) {
-      deferred.add(() -> proceed(routed));
+      node.deferred.add(() -> proceed(routed));
     } else {
       send(routed, next.get());
     }
@@ -109,14 +99,14 @@ final class Forwarder {
   /** Sends a local request to one peer. */
   void begin(RoutedMessage routed, Peer to) {
     if (to.id().equals(node.ring.self().id())) {
-      deferred.add(() -> localDelivery.deliver(routed));
+      node.deferred.add(() -> localDelivery.deliver(routed));
     } else {
       send(routed, to);
     }
   }
 
   private Optional<Peer> next(RoutedMessage routed) {
-    return routed.holder().or(() -> nextHop.towards(routed.key(), routed.avoided()));
+    return routed.holder().or(() -> node.nextHop.towards(routed.key(), routed.avoided()));
   }
 
   /**
@@ -135,13 +125,13 @@ final class Forwarder {
       localDelivery.deliver(routed);
       return;
     }
-    Optional<Peer> next = nextHop.towards(hop.key(), routed.avoided());
+    Optional<Peer> next = node.nextHop.towards(hop.key(), routed.avoided());
     if (!node.ring.ownsArc() || (next.isEmpty() && !node.ring.owns(hop.key()))) {
       node.world.send(from, new Nack(hop.sequence()));
       return;
     }
     if (from.isClient() && next.isPresent()) {
-      List<Peer> closer = nextHop.referral(hop.key(), next.get());
+      List<Peer> closer = node.nextHop.referral(hop.key(), next.get());
       if (!closer.isEmpty()) {
         node.world.send(from, new Referral(hop.sequence(), closer));
         return;
@@ -179,7 +169,7 @@ final class Forwarder {
    * handled the message. Each step gets closer to the key, so referrals cannot loop.
    */
   void referred(RoutedMessage routed, Peer by) {
-    routed.await(null);
+    routed.awaited = null;
     if (routed.isOver() || routed.kind == Kind.DIRECT) {
       return;
     }
@@ -193,7 +183,7 @@ final class Forwarder {
   }
 
   private void detour(RoutedMessage routed, Peer peer, boolean mayHaveBeenLost) {
-    routed.await(null);
+    routed.awaited = null;
     // A request to one peer has no other route; its origin retries.
     if (routed.isOver() || routed.kind == Kind.DIRECT || !mayRetry(routed)) {
       return;
@@ -203,9 +193,9 @@ final class Forwarder {
       holderSilent(routed, mayHaveBeenLost && mayLive(peer));
       return;
     }
-    if (nextHop.isOwner(peer, routed.key())) {
-      if (mayHaveBeenLost && routed.retries() == 0) {
-        routed.retried();
+    if (node.nextHop.isOwner(peer, routed.key())) {
+      if (mayHaveBeenLost && routed.retries == 0) {
+        routed.retries++;
         retransmitter.share(routed);
         proceed(routed);
       } else {
@@ -282,7 +272,7 @@ final class Forwarder {
       move(routed, next);
     } else if (decision instanceof ForwardHook.Decision.Redirect redirect) {
       routed.redirect(redirect.key());
-      move(routed, nextHop.towards(routed.key(), routed.avoided()));
+      move(routed, node.nextHop.towards(routed.key(), routed.avoided()));
     }
   }
 
@@ -326,8 +316,8 @@ final class Forwarder {
     routed.avoidNone();
     Parked rest = new Parked(routed);
     parked.add(rest);
-    node.deadlines.set(rest, MIN_BACK_OFF << Math.min(routed.retries(), MAX_DOUBLINGS));
-    routed.retried();
+    node.deadlines.set(rest, MIN_BACK_OFF << Math.min(routed.retries, MAX_DOUBLINGS));
+    routed.retries++;
   }
 
   private void wakeAll() {

@@ -1,25 +1,22 @@
 package io.kringle.routing;
 
 import io.kringle.common.Bytes;
-import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.ring.Codec;
-import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.World;
+import io.kringle.ring.RingListener;
 import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.routing.table.RoutingContext;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Delivers a routed message to its handler once, and replies directly to the original sender. */
-final class LocalDelivery {
+final class LocalDelivery implements RingListener {
   private static final int MAX_FAILURE_TEXT = 1_000;
 
   private static final Responder NO_CALLER =
@@ -31,9 +28,8 @@ final class LocalDelivery {
         public void fail(Failure failure) {}
       };
 
-  private final World world;
+  private final RoutingContext node;
   private final Peer self;
-  private final Codec codec;
   private final Upcalls upcalls;
   final ReplyCache replies;
   private final ReplayWindow sentOnce = new ReplayWindow();
@@ -44,27 +40,21 @@ final class LocalDelivery {
   /** Receives the replies to requests that this node has sent to itself. */
   private final PendingRequests pending;
 
-  private final DeferredCalls deferred;
-
   LocalDelivery(
       RoutingContext node,
-      Codec codec,
       RouterConfig config,
       Upcalls upcalls,
       Acknowledgements acknowledgements,
       RouterCounters counters,
-      PendingRequests pending,
-      DeferredCalls deferred) {
-    this.world = node.world;
+      PendingRequests pending) {
+    this.node = node;
     this.self = node.ring.self();
-    this.codec = codec;
     this.upcalls = upcalls;
-    this.replies = new ReplyCache(world, config.replies());
+    this.replies = new ReplyCache(node.world, config.replies());
     this.acknowledgements = acknowledgements;
     this.counters = counters;
     this.maxBodyBytes = config.maxBodyBytes();
     this.pending = pending;
-    this.deferred = deferred;
   }
 
   /** Passes a message to its handler, unless it is a duplicate. */
@@ -94,7 +84,12 @@ final class LocalDelivery {
       return;
     }
     counters.delivered++;
-    call(handler.get(), routed, message, responder);
+    try {
+      handler.get().deliver(delivery(routed), message, responder);
+    } catch (RuntimeException refusal) {
+      // By the contract of DeliveryHandler, an exception fails only this request.
+      responder.fail(Failure.of(Failure.Kind.REFUSED, text(refusal)));
+    }
   }
 
   private Responder begin(RoutedMessage routed) {
@@ -105,19 +100,6 @@ final class LocalDelivery {
     replies.begin(
         name(routed), new ReplyCache.Running(routed.key(), routed.origin, routed.request));
     return new OriginResponder(routed, true);
-  }
-
-  private static void call(
-      DeliveryHandler<Message> handler,
-      RoutedMessage routed,
-      Message message,
-      Responder responder) {
-    try {
-      handler.deliver(delivery(routed), message, responder);
-    } catch (RuntimeException refusal) {
-      // By the contract of DeliveryHandler, an exception fails only this request.
-      responder.fail(Failure.of(Failure.Kind.REFUSED, text(refusal)));
-    }
   }
 
   /** Whether a request was already delivered here. */
@@ -150,9 +132,10 @@ final class LocalDelivery {
   }
 
   /** Reports running requests whose keys have moved, so that no origin retries at the new owner. */
-  void ownershipChanged(Predicate<Id> owned) {
+  @Override
+  public void leafSetChanged(LeafSet before, LeafSet after) {
     for (ReplyCache.Running request : replies.inFlight()) {
-      if (!owned.test(request.key())) {
+      if (!node.ring.owns(request.key())) {
         sendInProgress(request.origin(), request.request());
       }
     }
@@ -162,7 +145,7 @@ final class LocalDelivery {
     if (origin.id().equals(self.id())) {
       pending.inProgress(request, self);
     } else {
-      world.send(origin, new InProgress(request));
+      node.world.send(origin, new InProgress(request));
     }
   }
 
@@ -193,12 +176,12 @@ final class LocalDelivery {
   /** Needs no timer: if the reply is lost, the origin retries. */
   private void send(RoutedMessage routed, Result<Bytes> answer) {
     if (routed.origin.id().equals(self.id())) {
-      deferred.add(() -> pending.answered(routed.request, answer));
+      node.deferred.add(() -> pending.answered(routed.request, answer));
       return;
     }
     long acked = settled(routed);
     long request = routed.request;
-    world.send(
+    node.world.send(
         routed.origin,
         answer.fold(
             body -> new Reply(request, acked, body),
@@ -227,7 +210,7 @@ final class LocalDelivery {
       if (answered) {
         return;
       }
-      Bytes body = Bytes.of(codec.encode(message));
+      Bytes body = Bytes.of(node.codec.encode(message));
       if (body.size() > maxBodyBytes) {
         answer(
             Result.failed(

@@ -2,7 +2,6 @@ package io.kringle.routing;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Links;
@@ -14,7 +13,6 @@ import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Relayed;
 import io.kringle.routing.messages.RoutingMessage.Undeliverable;
-import io.kringle.routing.table.NextHop;
 import io.kringle.routing.table.RoutingContext;
 import java.time.Duration;
 import java.util.List;
@@ -51,8 +49,6 @@ final class MessageRelay {
 
   private final World network;
   private final RoutingContext node;
-  private final Codec codec;
-  private final NextHop nextHop;
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
   private final ReplayWindow seen = new ReplayWindow();
@@ -73,14 +69,10 @@ final class MessageRelay {
   MessageRelay(
       World network,
       RoutingContext node,
-      Codec codec,
-      NextHop nextHop,
       Acknowledgements acknowledgements,
       RouterCounters counters) {
     this.network = network;
     this.node = node;
-    this.codec = codec;
-    this.nextHop = nextHop;
     this.acknowledgements = acknowledgements;
     this.counters = counters;
     this.hops = new RelayHops(node, this::forward);
@@ -99,13 +91,13 @@ final class MessageRelay {
       network.links().connect(to);
       return network.send(to, message);
     }
-    Optional<Peer> next = nextHop.overConnections(to.id(), List.of());
+    Optional<Peer> next = node.nextHop.overConnections(to.id(), List.of());
     if (next.isEmpty()) {
       return network.send(to, message);
     }
     counters.relayed++;
     targets.put(to.id(), network.now());
-    Bytes body = Bytes.of(codec.encode(message));
+    Bytes body = Bytes.of(node.codec.encode(message));
     Relayed relayed = new Relayed(0, node.ring.self(), to, node.sequences.next(), 0, body);
     return hops.send(relayed, next.get(), List.of());
   }
@@ -173,7 +165,7 @@ final class MessageRelay {
     }
     Message message;
     try {
-      message = codec.decodeSent(relayed.body().array());
+      message = node.codec.decodeSent(relayed.body().array());
     } catch (MalformedMessageException malformed) {
       counters.lost++;
       return;
@@ -189,7 +181,8 @@ final class MessageRelay {
     Peer target = message.target();
     boolean isLast =
         isNear(target.id()) || avoided.size() > MAX_AVOIDED || message.hops() >= Forwarder.MAX_HOPS;
-    Optional<Peer> next = isLast ? Optional.empty() : nextHop.overConnections(target.id(), avoided);
+    Optional<Peer> next =
+        isLast ? Optional.empty() : node.nextHop.overConnections(target.id(), avoided);
     boolean isSent =
         next.isEmpty() || next.get().id().equals(target.id())
             ? sendToTarget(message)

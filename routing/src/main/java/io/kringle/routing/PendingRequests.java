@@ -5,7 +5,6 @@ import io.kringle.common.Deadline;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
@@ -26,13 +25,11 @@ import java.util.function.Consumer;
  */
 final class PendingRequests {
   private final RoutingContext node;
-  private final Codec codec;
   private final int max;
   private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
 
-  PendingRequests(RoutingContext node, Codec codec, int max) {
+  PendingRequests(RoutingContext node, int max) {
     this.node = node;
-    this.codec = codec;
     this.max = max;
   }
 
@@ -81,7 +78,7 @@ final class PendingRequests {
 
   private Result<Message> decode(Bytes body) {
     try {
-      Message message = codec.decode(body.array());
+      Message message = node.codec.decode(body.array());
       return message instanceof UnknownMessage unknown
           ? Result.failed(
               Failure.Kind.INVALID, "the response has the unknown message type " + unknown.number())

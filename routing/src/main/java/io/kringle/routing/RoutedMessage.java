@@ -28,12 +28,18 @@ final class RoutedMessage {
   /** The hop that brought the message here, or {@link #NO_HOP}. */
   final long sequence;
 
+  /** The application message, if it was decoded here. */
+  @Nullable Message message;
+
+  /** The peer whose acknowledgement is outstanding, if any. */
+  @Nullable Peer awaited;
+
+  /** How often the message was parked, or resent to its owner. */
+  int retries;
+
   private Id key;
-  private @Nullable Message message;
   private List<Id> avoided = List.of();
-  private @Nullable Peer awaited;
   private @Nullable Peer holder;
-  private int retries;
   private boolean troubled;
   private long troubledSince;
   private boolean over;
@@ -111,15 +117,6 @@ final class RoutedMessage {
     return key;
   }
 
-  /** Returns the application message, if it was decoded here. */
-  @Nullable Message message() {
-    return message;
-  }
-
-  void decoded(Message decoded) {
-    message = decoded;
-  }
-
   void redirect(Id other) {
     key = other;
     avoided = List.of();
@@ -138,11 +135,6 @@ final class RoutedMessage {
 
   void avoidNone() {
     avoided = List.of();
-  }
-
-  /** Sets the peer whose acknowledgement is outstanding; null for none. */
-  void await(@Nullable Peer peer) {
-    awaited = peer;
   }
 
   /** Returns the node that has reported this request as in progress. */
@@ -182,15 +174,6 @@ final class RoutedMessage {
       troubledSince = now;
     }
     return now - troubledSince;
-  }
-
-  /** Returns how often the message was parked, or resent to its owner. */
-  int retries() {
-    return retries;
-  }
-
-  void retried() {
-    retries++;
   }
 
   void end() {

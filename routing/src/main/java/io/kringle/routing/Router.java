@@ -1,16 +1,13 @@
 package io.kringle.routing;
 
 import io.kringle.common.Bytes;
-import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
-import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
@@ -29,7 +26,6 @@ import io.kringle.routing.messages.RoutingMessage.Undeliverable;
 import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.routing.secure.Trust;
-import io.kringle.routing.table.NextHop;
 import io.kringle.routing.table.RoutingContext;
 import io.kringle.routing.table.TableMaintenance;
 import java.util.List;
@@ -50,13 +46,10 @@ import java.util.function.Predicate;
  */
 public final class Router implements Routing {
   private final Peer self;
-  private final Codec codec;
   private final RingView ring;
   private final RoutingContext node;
   private final RouterConfig config;
   private final RouterCounters counters = new RouterCounters();
-  private final DeferredCalls deferred;
-  private final NextHop nextHop;
   private final TableMaintenance maintenance;
   private final Acknowledgements acknowledgements;
   private final UnacknowledgedHops unacknowledged;
@@ -95,47 +88,35 @@ public final class Router implements Routing {
           }
         };
     this.self = ring.self();
-    this.codec = codec;
     this.ring = ring;
     this.config = config;
     this.trust = security.trust();
-    node = new RoutingContext(world, ring, RouterConfig.ACK_DELAY);
-    deferred = new DeferredCalls(world);
-    nextHop = new NextHop(ring, node.table, network.links());
+    node = new RoutingContext(world, codec, ring, RouterConfig.ACK_DELAY);
     maintenance = new TableMaintenance(node, RouterConfig.TABLE_SILENCE);
     acknowledgements = new Acknowledgements(world, RouterConfig.ACK_DELAY);
-    relay = new MessageRelay(network, node, codec, nextHop, acknowledgements, counters);
+    relay = new MessageRelay(network, node, acknowledgements, counters);
     unacknowledged =
         new UnacknowledgedHops(node, 2 * config.maxInFlight(), relay::isIndirect, this::silent);
     upcalls = new Upcalls(codec);
-    pending = new PendingRequests(node, codec, config.maxInFlight());
-    localDelivery =
-        new LocalDelivery(
-            node, codec, config, upcalls, acknowledgements, counters, pending, deferred);
+    pending = new PendingRequests(node, config.maxInFlight());
+    localDelivery = new LocalDelivery(node, config, upcalls, acknowledgements, counters, pending);
     retransmitter = new OriginRetransmitter(world, self, this::send);
     forwarder =
         new Forwarder(
             node,
-            nextHop,
             upcalls,
             localDelivery,
             acknowledgements,
             unacknowledged,
-            deferred,
             retransmitter,
             counters,
             config);
+    ring.listen(forwarder);
     searches = new OwnerSearches(node, security);
     if (!self.isClient()) {
       ring.listen(maintenance);
     }
-    ring.listen(
-        new RingListener() {
-          @Override
-          public void leafSetChanged(LeafSet before, LeafSet after) {
-            localDelivery.ownershipChanged(ring::owns);
-          }
-        });
+    ring.listen(localDelivery);
   }
 
   /**
@@ -154,7 +135,7 @@ public final class Router implements Routing {
   @Override
   public void route(Id key, Message message) {
     counters.routed++;
-    Bytes body = Bytes.of(codec.encode(message));
+    Bytes body = Bytes.of(node.codec.encode(message));
     if (body.size() > config.maxBodyBytes()) {
       counters.lost++;
       return;
@@ -180,7 +161,7 @@ public final class Router implements Routing {
       Consumer<RoutedMessage> send,
       Consumer<Result<Message>> done) {
     counters.routed++;
-    Bytes body = Bytes.of(codec.encode(request));
+    Bytes body = Bytes.of(node.codec.encode(request));
     if (body.size() > config.maxBodyBytes()) {
       String text = "the request has " + body.size() + " bytes, more than " + config.maxBodyBytes();
       fail(Failure.of(Failure.Kind.TOO_LARGE, text), done);
@@ -195,7 +176,7 @@ public final class Router implements Routing {
   }
 
   private void fail(Failure failure, Consumer<Result<Message>> done) {
-    deferred.add(() -> done.accept(Result.failed(failure)));
+    node.deferred.add(() -> done.accept(Result.failed(failure)));
   }
 
   /** With secure routing, first searches for the owner. */
@@ -245,7 +226,7 @@ public final class Router implements Routing {
 
   /** Returns the next hop for {@code key}; empty if this node is the closest that it knows. */
   public Optional<Peer> nextHop(Id key) {
-    return nextHop.towards(key, List.of());
+    return node.nextHop.towards(key, List.of());
   }
 
   /**

@@ -63,7 +63,7 @@ final class UnacknowledgedHops {
     Sent sent = new Sent(sequence, to, routed, node.world.now());
     hops.put(sequence, sent);
     node.deadlines.set(sent, node.trips.hopTimeout(to.id()));
-    routed.await(to);
+    routed.awaited = to;
     return true;
   }
 
@@ -74,7 +74,7 @@ final class UnacknowledgedHops {
       return false;
     }
     node.trips.sample(from.id(), node.world.now() - sent.at);
-    sent.routed.await(null);
+    sent.routed.awaited = null;
     return true;
   }
 

@@ -63,7 +63,7 @@ final class Upcalls {
   }
 
   private @Nullable Class<?> typeOf(RoutedMessage routed) {
-    Message decoded = routed.message();
+    Message decoded = routed.message;
     if (decoded != null) {
       return decoded.getClass();
     }
@@ -80,10 +80,10 @@ final class Upcalls {
 
   /** Decodes the message at most once; may throw a {@link MalformedMessageException}. */
   Message message(RoutedMessage routed) {
-    Message message = routed.message();
+    Message message = routed.message;
     if (message == null) {
       message = codec.decode(routed.body.array());
-      routed.decoded(message);
+      routed.message = message;
       if (!(message instanceof UnknownMessage)) {
         types.putIfAbsent(number(routed.body), message.getClass());
       }

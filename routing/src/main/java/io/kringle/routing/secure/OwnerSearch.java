@@ -103,16 +103,13 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   @Override
   public void answered(Peer peer, List<SignedPeer> named) {
     candidates.confirm(peer);
-    named.stream()
-        .limit(MAX_NAMED)
-        .filter(each -> !context.knownPeers.isSelf(each.peer()))
-        .forEach(each -> name(peer, each));
+    for (SignedPeer address : named.subList(0, Math.min(MAX_NAMED, named.size()))) {
+      if (!context.knownPeers.isSelf(address.peer())) {
+        sources.add(peer, address);
+        candidates.name(address.peer());
+      }
+    }
     proceed();
-  }
-
-  private void name(Peer by, SignedPeer address) {
-    sources.add(by, address);
-    candidates.name(address.peer());
   }
 
   @Override

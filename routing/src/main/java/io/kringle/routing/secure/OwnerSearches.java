@@ -65,7 +65,7 @@ public final class OwnerSearches implements RingListener {
             .signatures()
             .<LongSupplier>map(own -> () -> own.secret(node.world.random()))
             .orElse(node.sequences::next);
-    selfLookup = new SelfLookup(node.world, node.ring, book, numbers, this::findNeighbours);
+    selfLookup = new SelfLookup(node, book, numbers, this::findNeighbours);
     if (trust == Trust.NO_NODE) {
       node.ring.listen(this);
       node.ring.listen(new TableSurvey(node.world, node.ring, cells, this::survey));

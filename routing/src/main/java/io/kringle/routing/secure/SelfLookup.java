@@ -4,8 +4,7 @@ import io.kringle.common.BackOff;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
+import io.kringle.routing.table.RoutingContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,8 +28,7 @@ final class SelfLookup implements RingListener {
 
   private static final int MAX_CONTACT_POINTS = 16;
 
-  private final World world;
-  private final RingView ring;
+  private final RoutingContext node;
   private final AddressBook book;
   private final LongSupplier numbers;
   private final Consumer<List<Peer>> search;
@@ -50,13 +48,8 @@ final class SelfLookup implements RingListener {
    * @param search receives additional starting nodes
    */
   SelfLookup(
-      World world,
-      RingView ring,
-      AddressBook book,
-      LongSupplier numbers,
-      Consumer<List<Peer>> search) {
-    this.world = world;
-    this.ring = ring;
+      RoutingContext node, AddressBook book, LongSupplier numbers, Consumer<List<Peer>> search) {
+    this.node = node;
     this.book = book;
     this.numbers = numbers;
     this.search = search;
@@ -68,7 +61,7 @@ final class SelfLookup implements RingListener {
   }
 
   private void later() {
-    world.after(BackOff.jitter(interval, world.random()), this::greet);
+    node.world.after(BackOff.jitter(interval, node.world.random()), this::greet);
     interval = BackOff.grow(interval, BACK_OFF_FACTOR, MAX_INTERVAL);
   }
 
@@ -76,14 +69,14 @@ final class SelfLookup implements RingListener {
   private void greet() {
     unanswered.clear();
     responders.clear();
-    List<Endpoint> contactPoints = ring.contactPoints();
+    List<Endpoint> contactPoints = node.ring.contactPoints();
     for (Endpoint contactPoint :
         contactPoints.subList(0, Math.min(MAX_CONTACT_POINTS, contactPoints.size()))) {
       long number = numbers.getAsLong();
       unanswered.add(number);
-      world.contact(contactPoint, book.request(number, ring.self().id()));
+      node.world.contact(contactPoint, book.request(number, node.ring.self().id()));
     }
-    world.after(RESPONSE_TIMEOUT, this::startSearch);
+    node.world.after(RESPONSE_TIMEOUT, this::startSearch);
   }
 
   void answered(Peer from, long sequence) {

@@ -40,7 +40,7 @@ public final class Backpointers implements RingListener {
 
   private final World world;
   private final RingView ring;
-  private final Map<Peer, Long> holders = new BoundedMap<>(MAX_HOLDERS);
+  private final Set<Peer> holders = BoundedMap.newSet(MAX_HOLDERS);
   private final Map<Peer, List<Peer>> entrusted = new LinkedHashMap<>();
 
   /** The current and former table entries that were notified, and are not known to be dead. */
@@ -73,7 +73,7 @@ public final class Backpointers implements RingListener {
   }
 
   void heldBy(Peer holder) {
-    if (holders.put(holder, world.now()) == null) {
+    if (holders.add(holder)) {
       delegate = ring.self();
     }
   }
@@ -90,7 +90,7 @@ public final class Backpointers implements RingListener {
     entrusted.keySet().removeIf(peer -> !peer.equals(ring.leafSet().successor()));
     Peer predecessor = ring.leafSet().predecessor();
     if (!delegate.equals(predecessor) && !predecessor.equals(ring.self())) {
-      world.send(predecessor, new Holders(List.copyOf(holders.keySet())));
+      world.send(predecessor, new Holders(List.copyOf(holders)));
       delegate = predecessor;
     }
     entrustLater();

@@ -1,6 +1,5 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Links;
@@ -24,17 +23,10 @@ public final class NextHop {
   private final Links links;
   private final RoutingTable table;
 
-  /** The arc of {@link #leaves}, cached because most incoming messages are for this node. */
-  private Arc own;
-
-  private LeafSet leaves;
-
   public NextHop(RingView ring, RoutingTable table, Links links) {
     this.links = links;
     this.ring = ring;
     this.table = table;
-    this.leaves = ring.leafSet();
-    this.own = leaves.arc();
   }
 
   /**
@@ -45,8 +37,8 @@ public final class NextHop {
     if (ring.self().isClient()) {
       return ring.closestMember(key, member -> !avoided.contains(member.id()));
     }
-    refresh();
-    if (own.contains(key)) {
+    LeafSet leaves = ring.leafSet();
+    if (leaves.arc().contains(key)) {
       return Optional.empty();
     }
     if (leaves.covers(key)) {
@@ -93,24 +85,12 @@ public final class NextHop {
 
   /** Whether {@code peer} owns {@code key} according to the leaves, and so has no substitute. */
   public boolean isOwner(Peer peer, Id key) {
-    refresh();
+    LeafSet leaves = ring.leafSet();
     return leaves.covers(key) && leaves.closest(key).equals(peer);
   }
 
-  /**
-   * Justification: a changed leaf set is a new object, and comparing members would cost more than
-   * it saves.
-   */
-  @SuppressWarnings("ReferenceEquality")
-  private void refresh() {
-    LeafSet current = ring.leafSet();
-    if (leaves != current) {
-      leaves = current;
-      own = current.arc();
-    }
-  }
-
   private Optional<Peer> closestLeaf(Id key, List<Id> avoided) {
+    LeafSet leaves = ring.leafSet();
     if (avoided.isEmpty()) {
       Peer closest = leaves.closest(key);
       return closest.id().equals(ring.self().id()) ? Optional.empty() : Optional.of(closest);

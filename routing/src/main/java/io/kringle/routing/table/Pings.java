@@ -72,16 +72,15 @@ public final class Pings {
 
   private void ask(Target request, int attempt) {
     PendingPing ping = new PendingPing(node.sequences.next(), request, node.world.now(), attempt);
-    if (node.world.send(request.peer, message(ping))) {
+    RoutingMessage message =
+        request.row == NO_ROW
+            ? new Ping(ping.sequence)
+            : new RowRequest(ping.sequence, request.row);
+    if (node.world.send(request.peer, message)) {
       bySequence.put(ping.sequence, ping);
       asked.add(request);
       node.deadlines.set(ping, TIMEOUT);
     }
-  }
-
-  private static RoutingMessage message(PendingPing ping) {
-    int row = ping.request.row;
-    return row == NO_ROW ? new Ping(ping.sequence) : new RowRequest(ping.sequence, row);
   }
 
   /** Completes the ping with this sequence number, if there is one. */

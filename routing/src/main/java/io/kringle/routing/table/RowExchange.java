@@ -105,13 +105,10 @@ final class RowExchange {
     Peer peer = sighting.peer();
     Optional<RoutingTable.Entry> rival = node.table.rival(peer.id());
     boolean known = rival.isPresent() && rival.get().peer().equals(peer);
-    if (known || node.world.now() - heardAt > silence.toNanos()) {
-      rival
-          .filter(entry -> known)
-          .ifPresent(entry -> node.table.offer(peer, node.world.now(), heardAt));
+    if (!known && node.world.now() - heardAt > silence.toNanos()) {
       return Optional.empty();
     }
-    if (node.trips.isMeasured(peer.id())) {
+    if (known || node.trips.isMeasured(peer.id())) {
       node.table.offer(peer, node.world.now(), heardAt);
       return Optional.empty();
     }

@@ -206,11 +206,8 @@ public final class TableMaintenance implements RingListener {
         .filter(entry -> entry.heardAt() - before < 0)
         .sorted(Comparator.comparingLong(RoutingTable.Entry::heardAt))
         .limit(MAX_PINGS_PER_TICK)
-        .forEach(entry -> askForRow(entry.peer()));
-  }
-
-  private void askForRow(Peer peer) {
-    pings.askForRow(peer, Digits.shared(node.ring.self().id(), peer.id()));
+        .map(RoutingTable.Entry::peer)
+        .forEach(peer -> pings.askForRow(peer, Digits.shared(node.ring.self().id(), peer.id())));
   }
 
   /**
@@ -245,7 +242,7 @@ public final class TableMaintenance implements RingListener {
     @Override
     public void answered(Peer peer, long nanos) {
       node.trips.sample(peer.id(), nanos);
-      node.table.offer(peer, node.world.now(), node.world.now());
+      heard(peer);
     }
 
     @Override
