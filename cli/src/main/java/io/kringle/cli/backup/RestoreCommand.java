@@ -1,20 +1,27 @@
 package io.kringle.cli.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.cli.support.Terminal;
+import io.kringle.http.model.BackupJson;
 import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.node.operations.RestoreRun;
 import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -101,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
     BackupSummary summary = BackupSummary.of(backup.contents());
     boolean isMerge = prefix.isPresent() || range.isPresent();
     if (isMerge) {
-      MergeConsent.require(acceptDataLoss);
+      confirmMerge();
     }
     Progress progress = Progress.of("bytes restored", summary.bytes());
     ExecutorService writers = Executors.newFixedThreadPool(MAX_IN_FLIGHT);
@@ -131,6 +138,23 @@ public final class RestoreCommand implements Callable<Integer> {
       writers.shutdownNow();
     }
     return Exit.DONE;
+  }
+
+  /** Fails if the operator declines the merge, or cannot be asked. */
+  private void confirmMerge() throws IOException {
+    System.err.print(LineWrapper.words("kringle: warning: ", 2, BackupJson.MERGE_WARNING));
+    if (!acceptDataLoss && !(Terminal.isIn() && Terminal.isErr() && ask())) {
+      throw CommandFailure.usage(
+          "nothing was merged, because a merge can split transactions and entities: confirm it on"
+              + " a terminal, or pass --accept-data-loss");
+    }
+  }
+
+  private static boolean ask() throws IOException {
+    System.err.print("Merge anyway? [y/N] ");
+    System.err.flush();
+    String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+    return answer != null && answer.strip().matches("(?i)y|yes");
   }
 
   private static RestoreRun.Writers concurrently(Executor threads) {

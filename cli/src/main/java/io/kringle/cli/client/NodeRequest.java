@@ -6,7 +6,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
-import io.kringle.http.model.UnverifiedToken;
+import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.PercentEncoding;
 import java.io.IOException;
 import java.io.InputStream;
@@ -175,13 +175,13 @@ public final class NodeRequest {
                 needsRingKey(response)
                     ? sendAsync(BodyHandlers.ofByteArray())
                     : CompletableFuture.completedFuture(response))
-        .thenApply(NodeResponse::of);
+        .thenApply(response -> new NodeResponse(response, response.body()));
   }
 
   /** A request whose token was not verified has had no effect, so it can be sent again. */
   private boolean needsRingKey(HttpResponse<?> response) {
     return !isStreamed
-        && response.headers().firstValue(UnverifiedToken.HEADER).isPresent()
+        && response.headers().firstValue(TokenJson.UNVERIFIED_HEADER).isPresent()
         && client.bearer().useRingKey(response.statusCode() == 401);
   }
 

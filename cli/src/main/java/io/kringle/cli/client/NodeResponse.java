@@ -8,6 +8,7 @@ import io.kringle.http.model.ProblemJson;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A complete HTTP response from a node. */
@@ -18,10 +19,6 @@ public final class NodeResponse {
   NodeResponse(HttpResponse<?> head, byte[] body) {
     this.head = head;
     this.body = body;
-  }
-
-  static NodeResponse of(HttpResponse<byte[]> response) {
-    return new NodeResponse(response, response.body());
   }
 
   public int status() {
@@ -69,36 +66,28 @@ public final class NodeResponse {
     };
   }
 
-  /** A node explains these statuses in a problem document, but a proxy does not. */
-  private boolean isProxyError() {
-    return status() >= 502 && status() <= 504;
+  /** Returns the explanation in a problem document (RFC 9457), or else the status. */
+  public String problem() {
+    // A node explains these statuses in a problem document, but a proxy does not.
+    boolean isProxyError = status() >= 502 && status() <= 504;
+    String hint = isProxyError ? ": " + ConnectionFailures.NO_NODE : "";
+    // A proxy may send other JSON, which leaves the fields null.
+    return problemDocument().stream()
+        .flatMap(problem -> Stream.of(problem.detail(), problem.title()))
+        .filter(text -> text != null && !text.isEmpty())
+        .findFirst()
+        .orElse("HTTP " + status() + " from " + head.uri() + hint);
   }
 
   private boolean isFenced() {
-    try {
-      return "urn:kringle:fenced".equals(HttpJson.read(body, ProblemJson.class).type());
-    } catch (IOException notAProblem) {
-      return false;
-    }
+    return problemDocument().map(ProblemJson::type).equals(Optional.of("urn:kringle:fenced"));
   }
 
-  /** Returns the explanation in a problem document (RFC 9457), or else the status. */
-  public String problem() {
-    String fallback =
-        "HTTP "
-            + status()
-            + " from "
-            + head.uri()
-            + (isProxyError() ? ": " + ConnectionFailures.NO_NODE : "");
+  private Optional<ProblemJson> problemDocument() {
     try {
-      ProblemJson problem = HttpJson.read(body, ProblemJson.class);
-      // A proxy may send other JSON, which leaves the fields null.
-      return Stream.of(problem.detail(), problem.title())
-          .filter(text -> text != null && !text.isEmpty())
-          .findFirst()
-          .orElse(fallback);
-    } catch (IOException e) {
-      return fallback;
+      return Optional.of(HttpJson.read(body, ProblemJson.class));
+    } catch (IOException notAProblem) {
+      return Optional.empty();
     }
   }
 }

@@ -4,7 +4,6 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.URI;
@@ -46,16 +45,10 @@ record Profile(
           ca,
           path(real, values, "token-file"),
           path(real, values, "ring-key"));
-    } catch (CharConversionException utf16) {
-      throw CommandFailure.usage("cannot read the profile " + file + ": " + utf16.getMessage());
     } catch (IOException | IllegalArgumentException unreadable) {
-      throw CommandFailure.usage(
-          "cannot read the profile "
-              + file
-              + ": "
-              + (unreadable instanceof IOException
-                  ? FileFailures.explain(unreadable)
-                  : "it is malformed"));
+      String reason =
+          unreadable instanceof IOException ? FileFailures.explain(unreadable) : "it is malformed";
+      throw CommandFailure.usage("cannot read the profile " + file + ": " + reason);
     }
   }
 

@@ -2,6 +2,7 @@ package io.kringle.cli.demo;
 
 import io.kringle.KeyLocation;
 import io.kringle.NodeInfo;
+import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.load.BulkLoader;
@@ -15,11 +16,16 @@ import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.store.http.StoreJson;
 import io.kringle.store.http.StorePaths;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -31,7 +37,7 @@ import java.util.stream.IntStream;
  */
 final class Demo {
   private static final int NODES = 5;
-  private static final int REPLICAS = 3;
+
   private static final int UPDATES_PER_NODE = 50;
   private static final int LOOKUPS = 1_000;
   private static final int CONCURRENT_LOOKUPS = 192;
@@ -40,6 +46,7 @@ final class Demo {
   private static final int CONCURRENT_BATCHES = 6;
   private static final int MIN_RECORDS = 30_000;
 
+  private static final int BLOB_MIB = 8;
   private static final String HOT_KEY = "hot counter";
 
   private final DemoRing ring;
@@ -69,7 +76,7 @@ final class Demo {
   private void form() throws InterruptedException {
     step("Five processes find each other and form a ring");
     ring.start(IntStream.rangeClosed(1, NODES).mapToObj(i -> "node-" + i).toList());
-    ring.awaitSettled(REPLICAS);
+    ring.awaitSettled();
     draw();
   }
 
@@ -244,8 +251,8 @@ final class Demo {
   private void joinSixth() throws InterruptedException {
     step("A sixth node joins and receives its arc (key range)");
     String name = "node-" + (NODES + 1);
-    ring.startOne(name, ring.process(ring.live().get(0)).listen());
-    ring.awaitSettled(REPLICAS);
+    ring.startOne(name, ring.seed());
+    ring.awaitSettled();
     printRecordCount(name);
     draw();
   }
@@ -253,17 +260,43 @@ final class Demo {
   private void restart(String killed) throws InterruptedException {
     step("The killed node restarts with its data");
     String before = ring.process(killed).id();
-    ring.startOne(killed, ring.process(ring.live().get(0)).listen());
+    ring.startOne(killed, ring.seed());
     DemoFailure.unless(
         ring.process(killed).id().equals(before),
         killed + " restarted with a different node id than it had before");
-    ring.awaitSettled(REPLICAS);
+    ring.awaitSettled();
     printRecordCount(killed);
   }
 
   private void pushBlob() throws IOException {
-    step("A blob of " + DemoBlob.MIB + " MiB spreads from one node to all others, piece by piece");
-    DemoBlob.run(ring.clients(), out);
+    step("A blob of " + BLOB_MIB + " MiB spreads from one node to all others, piece by piece");
+    List<NodeClient> nodes = ring.clients();
+    byte[] content = new byte[BLOB_MIB << 20];
+    new Random(1).nextBytes(content);
+    BlobClient source = new BlobClient(nodes.get(0));
+    var blob =
+        source.put(
+            new ByteArrayInputStream(content),
+            content.length,
+            Optional.of("model"),
+            Optional.of(1),
+            sent -> {});
+    long start = System.nanoTime();
+    var pushed =
+        source.push(
+            "model",
+            Optional.empty(),
+            result ->
+                DemoFailure.unless(
+                    result.failure().isEmpty(),
+                    result.name() + " did not get the blob: " + result.failure().orElse("")));
+    print(
+        "  %d nodes have all %d pieces after %.1f s",
+        pushed.nodes(), blob.pieces(), (System.nanoTime() - start) / 1e9);
+    DemoFailure.unless(pushed.nodes() == nodes.size(), "the push did not reach every node");
+    try (InputStream copy = new BlobClient(nodes.get(nodes.size() - 1)).open("model")) {
+      DemoFailure.unless(Arrays.equals(copy.readAllBytes(), content), "the blob has changed");
+    }
   }
 
   private void printRecordCount(String name) {

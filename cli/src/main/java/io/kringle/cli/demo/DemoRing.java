@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 final class DemoRing implements AutoCloseable {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(40);
 
+  private static final int REPLICAS = 3;
   private static final int LOG_TAIL_LINES = 10;
 
   private final String main;
@@ -87,12 +88,17 @@ final class DemoRing implements AutoCloseable {
             .listen("127.0.0.1:0")
             .http("127.0.0.1:0")
             .data(directory.resolve(name))
-            .seeds(process(live().get(0)).listen())
+            .seeds(seed())
             .startAndWait();
     synchronized (this) {
       embedded = Optional.of(node);
     }
     return node;
+  }
+
+  /** Returns the address of a node through which another can join. */
+  String seed() {
+    return process(live().get(0)).listen();
   }
 
   private Path log(String name) {
@@ -150,19 +156,19 @@ final class DemoRing implements AutoCloseable {
   }
 
   /** Waits until every live node sees all others and leads its own arc with enough members. */
-  void awaitSettled(int members) throws InterruptedException {
+  void awaitSettled() throws InterruptedException {
     DemoFailure.await(
-        () -> unsettled(members).isEmpty(),
+        () -> unsettled().isEmpty(),
         () ->
             "the ring did not become stable in time; the demo was still waiting for "
-                + String.join(", ", unsettled(members)));
+                + String.join(", ", unsettled()));
   }
 
-  private List<String> unsettled(int members) {
-    return live().stream().filter(name -> !isSettled(client(name), members)).toList();
+  private List<String> unsettled() {
+    return live().stream().filter(name -> !isSettled(client(name))).toList();
   }
 
-  private boolean isSettled(NodeClient node, int members) {
+  private boolean isSettled(NodeClient node) {
     if (node.get(AdminPaths.NODES).read(RingJson.Ring.class).nodes().size() != live().size()) {
       return false;
     }
@@ -171,7 +177,7 @@ final class DemoRing implements AutoCloseable {
     return view.arcs().stream()
             .allMatch(arc -> arc.learners().isEmpty() && arc.leader().isPresent())
         && view.arcs().stream()
-            .anyMatch(arc -> arc.leader().equals(self) && arc.members().size() >= members);
+            .anyMatch(arc -> arc.leader().equals(self) && arc.members().size() >= REPLICAS);
   }
 
   @Override

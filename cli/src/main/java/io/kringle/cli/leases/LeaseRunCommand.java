@@ -1,13 +1,21 @@
 package io.kringle.cli.leases;
 
 import io.kringle.DetachedLease;
+import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.Executables;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.ProblemJson;
+import io.kringle.leases.http.LeaseJson;
 import io.kringle.leases.http.LeasePaths;
+import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -33,6 +41,11 @@ import picocli.CommandLine.Parameters;
           + " run' then exits 125. It exits 124 if the lease does not become free in time."
     })
 final class LeaseRunCommand implements Callable<Integer> {
+  /** A waiting request is silent, so only a probe reveals a node that hangs. */
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The lease or pool.")
@@ -83,13 +96,58 @@ final class LeaseRunCommand implements Callable<Integer> {
     Executables.require(command.get(0));
     NodeClient nodes = node.client();
     selectResponsive(nodes);
-    String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
-    String path = isPool ? LeasePaths.POOL : LeasePaths.LEASE;
-    DetachedLease granted =
-        new LeaseWaiter(
-                nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
-            .acquire(capped(wait));
+    DetachedLease granted = acquire(nodes, capped(wait));
     return new LeasedCommand(command, capped(grace)).run(nodes, granted, ttl);
+  }
+
+  /** Waits for the lease, and repeats the request if a node fails. */
+  private DetachedLease acquire(NodeClient nodes, Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    int failures = 0;
+    while (true) {
+      try {
+        long left = Math.max(0, end - System.nanoTime());
+        Duration part = Duration.ofNanos(Math.min(left, LeaseJson.MAX_WAIT.toNanos()));
+        Optional<DetachedLease> granted = attempt(nodes.pinned(), part);
+        if (granted.isPresent()) {
+          return granted.get();
+        } else if (part.toNanos() == left) {
+          throw new CommandFailure(
+              Exit.LEASE_TAKEN, "the lease did not become free within " + DurationText.of(limit));
+        }
+        failures = 0;
+      } catch (CommandFailure failure) {
+        boolean hasTriedAll = ++failures >= nodes.size();
+        if (failure.exit() != Exit.UNAVAILABLE || (hasTriedAll && NanoDeadlines.hasPassed(end))) {
+          throw failure;
+        }
+        if (failures <= nodes.size()) {
+          System.err.println("kringle: retrying: " + failure.getMessage());
+        }
+        nodes.advance();
+        Pause.of(RETRY_DELAY);
+      }
+    }
+  }
+
+  /** Returns empty if the lease does not become free in time. */
+  private Optional<DetachedLease> attempt(NodeClient client, Duration part) {
+    String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
+    NodeRequest acquire =
+        client
+            .post(isPool ? LeasePaths.POOL : LeasePaths.LEASE, name)
+            .param("ttl", ttl)
+            .param("holder", self)
+            .param("wait", part)
+            .waitLonger(part);
+    NodeResponse response = acquire.exchangeWhileAlive(PROBE_INTERVAL);
+    if (response.status() == 502 || response.status() == 504) {
+      throw new CommandFailure(Exit.UNAVAILABLE, response.problem());
+    }
+    return response.status() == 409
+            && "urn:kringle:timeout".equals(response.as(ProblemJson.class).type())
+        ? Optional.empty()
+        : Optional.of(response.requireSuccess().as(DetachedLease.class));
   }
 
   /** Selects the first node that responds; throws a {@link CommandFailure} if none does. */

@@ -74,23 +74,16 @@ public final class PoolCommand {
             () -> client.get(LeasePaths.POOL, pool),
             LeaseJson.ResourcePage.class,
             LeaseJson.ResourcePage::next)
-        .forEach(
-            page ->
-                page.pool()
-                    .resources()
-                    .forEach(
-                        resource -> node.print(new Line(pool, resource), format(pool, resource))));
+        .forEach(page -> page.pool().resources().forEach(each -> print(node, pool, each)));
   }
 
   /** A resource with the name of its pool, because the command lists several pools. */
   record Line(String pool, @JsonUnwrapped PoolStatus.Member member) {}
 
-  private static String format(String pool, PoolStatus.Member resource) {
-    return "%s: %s: %s%s"
-        .formatted(
-            TerminalEscapes.text(pool),
-            TerminalEscapes.text(resource.resource()),
-            resource.lease().map(LeaseCommand::describe).orElse("free"),
-            resource.removed() ? ", removed" : "");
+  private static void print(ClientOptions node, String pool, PoolStatus.Member resource) {
+    String name = TerminalEscapes.text(pool + ": " + resource.resource());
+    String state = resource.lease().map(LeaseCommand::describe).orElse("free");
+    node.print(
+        new Line(pool, resource), name + ": " + state + (resource.removed() ? ", removed" : ""));
   }
 }

@@ -120,12 +120,8 @@ public final class LoadBatch {
   }
 
   private Retry unreachable(List<Row> rows, Throwable failure) {
-    return new Retry(
-        rows,
-        "the node at "
-            + node.base()
-            + " cannot be reached: "
-            + ConnectionFailures.explain(failure));
+    String reason = ConnectionFailures.explain(failure);
+    return new Retry(rows, "the node at " + node.base() + " cannot be reached: " + reason);
   }
 
   private Retry report(List<Row> rows, NodeResponse response) {

@@ -123,12 +123,8 @@ final class ArcRecoverCommand implements Callable<Integer> {
     }
     if (gap.recovered()) {
       text.append("recovered: the range is empty and usable. To bring its records back:\n")
-          .append(
-              "  kringle restore FILE --merge-range "
-                  + gap.range().from()
-                  + ".."
-                  + gap.range().to()
-                  + "\n")
+          .append("  kringle restore FILE --merge-range ")
+          .append(gap.range().from() + ".." + gap.range().to() + "\n")
           .append(LineWrapper.words("", 0, SIDE_EFFECTS));
     } else if (gap.obstacles().isEmpty()) {
       text.append(

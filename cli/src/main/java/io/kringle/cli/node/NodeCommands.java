@@ -11,12 +11,12 @@ import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,7 +127,7 @@ public final class NodeCommands {
       node.print(
           client.delete(AdminPaths.LEAVE),
           LeaveProgress.class,
-          status -> status.state().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+          status -> HttpJson.name(status.state()));
       return Exit.DONE;
     }
     var request = new RingJson.LeaveRequest(force, Optional.of(timeout.toMillis() + "ms"));

@@ -15,15 +15,14 @@ final class RebalanceText {
 
   static String of(RebalancePlan plan) {
     TextTable table = new TextTable("NAME", "ADDRESS", "FROM", "TO");
-    plan.moves()
-        .forEach(
-            step -> table.add(step.name(), step.endpoint(), brief(step.from()), brief(step.to())));
+    for (RebalancePlan.Step step : plan.moves()) {
+      table.add(step.name(), step.endpoint(), brief(step.from()), brief(step.to()));
+    }
     StringBuilder text = new StringBuilder(plan.moves().isEmpty() ? "" : table + "\n\n");
     plan.notes().forEach(note -> text.append(LineWrapper.words("note: ", 6, note)));
-    plan.problems()
-        .forEach(
-            problem ->
-                text.append(LineWrapper.words("problem: ", 9, TerminalEscapes.text(problem))));
+    for (String problem : plan.problems()) {
+      text.append(LineWrapper.words("problem: ", 9, TerminalEscapes.text(problem)));
+    }
     boolean isBalanced = plan.moves().isEmpty() && plan.problems().isEmpty();
     text.append(isBalanced ? "balanced: " : "now: ").append(format(plan.before()));
     if (!plan.moves().isEmpty()) {

@@ -44,7 +44,11 @@ public final class RingDiagram {
     for (int i = 0; i < nodes.size(); i++) {
       text.append(lines(drawn ? String.valueOf(letter(i)) : "-", nodes.get(i)));
     }
-    ring.absent().forEach(absent -> text.append(lines(absent)));
+    for (RingMember absent : ring.absent()) {
+      text.append(
+          LineWrapper.lines("  ?  ", INDENT, "  ", List.of(absent.id(), absent.endpoint())));
+      text.append(profile(absent));
+    }
     text.append(Plural.of(nodes.size(), "node"));
     text.append(ring.absent().isEmpty() ? "" : ", and " + ring.absent().size() + " absent");
     text.append(ring.partial() ? "; some nodes did not respond" : "");
@@ -61,11 +65,6 @@ public final class RingDiagram {
     String owns = String.format(Locale.ROOT, "owns %s, %.1f %%", range, 100 * share(node));
     List<String> fields = List.of(node.id(), node.endpoint(), owns);
     return LineWrapper.lines("  " + symbol + "  ", INDENT, "  ", fields) + profile(node.member());
-  }
-
-  private static String lines(RingMember node) {
-    return LineWrapper.lines("  ?  ", INDENT, "  ", List.of(node.id(), node.endpoint()))
-        + profile(node);
   }
 
   private static String profile(RingMember node) {

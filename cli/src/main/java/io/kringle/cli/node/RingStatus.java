@@ -62,8 +62,9 @@ record RingStatus(
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
       Optional<Instant> certificateExpiry) {
-    static Row of(NodeInfo node) {
-      RingMember member = node.member();
+    /** Describes a member, whose report is empty if it did not respond. */
+    static Row of(RingMember member, Optional<NodeInfo> report) {
+      Optional<NodeInfo.Vitals> vitals = report.map(NodeInfo::vitals);
       return new Row(
           member.name(),
           member.id(),
@@ -71,32 +72,19 @@ record RingStatus(
           Optional.of(member.zone()),
           member.version(),
           HttpJson.name(member.state()),
-          Optional.of(RingDiagram.share(node)).filter(share -> node.active()),
-          Optional.of(node.arcs().stream().mapToDouble(RingDiagram::share).sum()),
-          node.vitals().storedBytes(),
-          node.vitals().freeDiskBytes(),
-          node.vitals().certificateExpiry());
-    }
-
-    static Row of(RingMember node) {
-      return new Row(
-          node.name(),
-          node.id(),
-          node.endpoint(),
-          Optional.of(node.zone()),
-          node.version(),
-          HttpJson.name(node.state()),
-          Optional.empty(),
-          Optional.empty(),
-          OptionalLong.empty(),
-          OptionalLong.empty(),
-          Optional.empty());
+          report.filter(NodeInfo::active).map(RingDiagram::share),
+          report.map(node -> node.arcs().stream().mapToDouble(RingDiagram::share).sum()),
+          vitals.map(NodeInfo.Vitals::storedBytes).orElse(OptionalLong.empty()),
+          vitals.map(NodeInfo.Vitals::freeDiskBytes).orElse(OptionalLong.empty()),
+          vitals.flatMap(NodeInfo.Vitals::certificateExpiry));
     }
   }
 
   static RingStatus of(RingJson.Ring ring) {
     List<Row> rows =
-        Stream.concat(ring.nodes().stream().map(Row::of), ring.absent().stream().map(Row::of))
+        Stream.concat(
+                ring.nodes().stream().map(node -> Row.of(node.member(), Optional.of(node))),
+                ring.absent().stream().map(member -> Row.of(member, Optional.empty())))
             .sorted(Comparator.comparing(Row::name).thenComparing(Row::id))
             .toList();
     RingHealth health = ring.health();
@@ -124,7 +112,18 @@ record RingStatus(
   }
 
   private static List<String> hints(List<Row> rows) {
-    List<String> hints = new ArrayList<>(unevenness(rows));
+    List<String> hints = new ArrayList<>();
+    DoubleSummaryStatistics shares =
+        rows.stream()
+            .flatMap(row -> row.share().stream())
+            .mapToDouble(share -> share * rows.size())
+            .summaryStatistics();
+    if (shares.getMin() < MIN_SHARE || shares.getMax() > MAX_SHARE) {
+      String range = String.format(Locale.ROOT, "%.1f to %.1f", shares.getMin(), shares.getMax());
+      hints.add(
+          Finding.UNEVEN_SHARES.tag(
+              "the nodes lead " + range + " times the mean share: see 'kringle rebalance'"));
+    }
     if (rows.size() > 1 && rows.stream().map(Row::zone).distinct().count() == 1) {
       rows.get(0)
           .zone()
@@ -133,23 +132,6 @@ record RingStatus(
           .ifPresent(hints::add);
     }
     return hints;
-  }
-
-  private static List<String> unevenness(List<Row> rows) {
-    DoubleSummaryStatistics shares =
-        rows.stream()
-            .flatMap(row -> row.share().stream())
-            .mapToDouble(share -> share * rows.size())
-            .summaryStatistics();
-    return shares.getMin() >= MIN_SHARE && shares.getMax() <= MAX_SHARE
-        ? List.of()
-        : List.of(
-            Finding.UNEVEN_SHARES.tag(
-                String.format(
-                    Locale.ROOT,
-                    "the nodes lead %.1f to %.1f times the mean share: see 'kringle rebalance'",
-                    shares.getMin(),
-                    shares.getMax())));
   }
 
   /** Returns where the guide explains each code among the findings. */

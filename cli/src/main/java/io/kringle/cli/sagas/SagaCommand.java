@@ -1,5 +1,7 @@
 package io.kringle.cli.sagas;
 
+import static io.kringle.cli.support.TerminalEscapes.field;
+
 import io.kringle.DurationText;
 import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
@@ -160,10 +162,6 @@ public final class SagaCommand {
       text.append(field("step " + step.name(), HttpJson.name(step.state()) + result));
     }
     return text.toString();
-  }
-
-  private static String field(String name, String value) {
-    return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
   }
 
   private static Optional<String> shown(Optional<byte[]> bytes) {

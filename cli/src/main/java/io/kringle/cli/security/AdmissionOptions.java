@@ -1,5 +1,6 @@
 package io.kringle.cli.security;
 
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admission;
@@ -67,6 +68,13 @@ final class AdmissionOptions {
     return file.locked(() -> issue(file, key, node, name, keptId));
   }
 
+  /** Like the other {@code admit}, for arguments as text; reports a failure as a usage error. */
+  Admitted admit(
+      RingKeyFile file, RingKey key, String node, Optional<String> name, Optional<String> keptId) {
+    return ArgumentChecks.parsed(
+        () -> admit(file, key, SigningKey.publicKey(node), name, keptId.map(Id::ofHex)));
+  }
+
   private Admitted issue(
       RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
     String text = SigningKey.text(node);
@@ -84,12 +92,14 @@ final class AdmissionOptions {
         name.or(() -> previous.map(RingKeyFile.Issued::name))
             .orElse(text.substring(0, DEFAULT_NAME_LENGTH));
     requireUniqueName(file, nodeName, issued -> issued.node().equals(text) && !issued.isGroup());
-    Optional<Id> nodeId = keptId.or(() -> previous.map(issued -> Id.ofHex(issued.id())));
-    Optional<Id> id = nodeId.or(() -> Optional.of(ids.next(file)));
+    Id id =
+        keptId
+            .or(() -> previous.map(issued -> Id.ofHex(issued.id())))
+            .orElseGet(() -> ids.next(file));
     Admission admission =
         new Admission(
             node,
-            id,
+            Optional.of(id),
             nodeName,
             expires,
             given(tags, previous.map(RingKeyFile.Issued::tags)),

@@ -187,17 +187,13 @@ public final class InitCommand implements Runnable {
     for (Founder node : founders) {
       Path own = directory.resolve(node.name());
       if (local) {
-        System.out.println(
-            kringle
-                + " node --config %s >%s 2>&1 &"
-                    .formatted(
-                        quoted(own.resolve(RingDirectory.SETTINGS)),
-                        quoted(directory.resolve(node.name() + ".log"))));
+        String settings = quoted(own.resolve(RingDirectory.SETTINGS));
+        String log = quoted(directory.resolve(node.name() + ".log"));
+        System.out.println(kringle + " node --config " + settings + " >" + log + " 2>&1 &");
       } else {
-        System.out.println(
-            kringle
-                + " node --config %1$s/%2$s   # on %1$s, with a copy of %3$s"
-                    .formatted(node.name(), RingDirectory.SETTINGS, own));
+        System.out.printf(
+            "%s node --config %2$s/%3$s   # on %2$s, with a copy of %4$s%n",
+            kringle, node.name(), RingDirectory.SETTINGS, own);
       }
     }
     System.out.println();

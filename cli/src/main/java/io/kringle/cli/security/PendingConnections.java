@@ -3,14 +3,12 @@ package io.kringle.cli.security;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.kringle.common.io.ClientNetwork;
 import java.io.IOException;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +26,6 @@ final class PendingConnections {
   static final int MAX_CONNECTIONS = 128;
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int IPV6_PREFIX_BYTES = 8;
-
   /** Oldest first. */
   private final Map<Socket, Instant> deadlines = new LinkedHashMap<>();
 
@@ -38,7 +34,8 @@ final class PendingConnections {
     List<Socket> largest =
         deadlines.keySet().stream()
             .collect(
-                groupingBy(each -> network(each.getInetAddress()), LinkedHashMap::new, toList()))
+                groupingBy(
+                    each -> ClientNetwork.of(each.getInetAddress()), LinkedHashMap::new, toList()))
             .values()
             .stream()
             .max(Comparator.comparingInt(List::size))
@@ -46,12 +43,6 @@ final class PendingConnections {
     if (largest.size() > MAX_PER_ADDRESS || deadlines.size() > MAX_CONNECTIONS) {
       close(largest.get(0));
     }
-  }
-
-  private static String network(InetAddress address) {
-    return address instanceof Inet6Address
-        ? HexFormat.of().formatHex(address.getAddress(), 0, IPV6_PREFIX_BYTES)
-        : address.getHostAddress();
   }
 
   /** Exempts a connection from the limits; returns false if it was closed already. */

@@ -3,10 +3,8 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.ring.Id;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admitted;
-import io.kringle.transport.identity.SigningKey;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -185,16 +183,9 @@ public final class RingKeyCommand {
       }
       RingKey key = file.read();
       Admitted admitted =
-          ArgumentChecks.parsed(
-              () ->
-                  group.isPresent()
-                      ? options.admitGroup(file, key, group.get())
-                      : options.admit(
-                          file,
-                          key,
-                          SigningKey.publicKey(node.orElseThrow()),
-                          name,
-                          keepId.map(Id::ofHex)));
+          group.isPresent()
+              ? ArgumentChecks.parsed(() -> options.admitGroup(file, key, group.get()))
+              : options.admit(file, key, node.orElseThrow(), name, keepId);
       System.out.print(admitted.pem());
     }
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.kringle.NodeInfo;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
@@ -17,7 +18,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.RingKey.Admitted;
-import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,11 +83,10 @@ final class Rollout {
               .formatted(resolve(RingDirectory.PROFILE)));
     }
     // An invited machine chooses its own name, which becomes a path and an argument here.
-    file.members()
-        .forEach(
-            member ->
-                ArgumentChecks.matches(
-                    "\\w.*", "the name of a node", "led by a letter or digit", member.name()));
+    for (RingKeyFile.Issued member : file.members()) {
+      ArgumentChecks.matches(
+          "\\w.*", "the name of a node", "led by a letter or digit", member.name());
+    }
     return key;
   }
 
@@ -95,16 +94,9 @@ final class Rollout {
   void issue(RingKey key, List<Content> before) {
     List<Admitted> issued = new ArrayList<>();
     for (RingKeyFile.Issued member : file.members()) {
+      AdmissionOptions options = new AdmissionOptions(expires, member.hosts(), 1);
       Admitted admitted =
-          ArgumentChecks.parsed(
-              () ->
-                  new AdmissionOptions(expires, member.hosts(), 1)
-                      .admit(
-                          file,
-                          key,
-                          SigningKey.publicKey(member.node()),
-                          Optional.empty(),
-                          Optional.empty()));
+          options.admit(file, key, member.node(), Optional.empty(), Optional.empty());
       issued.add(admitted);
       Content certificate = new Content("node.crt", admitted.pem());
       deliver(member.name(), Stream.concat(before.stream(), Stream.of(certificate)).toList());
@@ -174,13 +166,8 @@ final class Rollout {
   private static Optional<String> obstacle(NodeClient client, List<Admitted> issued) {
     List<NodeInfo> running = new ArrayList<>();
     try {
-      Optional<String> cursor = Optional.empty();
-      do {
-        RingJson.Ring page =
-            client.get(AdminPaths.NODES).param("after", cursor).send().as(RingJson.Ring.class);
-        running.addAll(page.nodes());
-        cursor = page.next();
-      } while (cursor.isPresent());
+      new Pager<>(() -> client.get(AdminPaths.NODES), RingJson.Ring.class, RingJson.Ring::next)
+          .forEach(page -> running.addAll(page.nodes()));
     } catch (CommandFailure unavailable) {
       client.advance();
       return Optional.of("the ring has not confirmed the new files: " + unavailable.getMessage());

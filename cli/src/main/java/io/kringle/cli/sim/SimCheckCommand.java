@@ -50,12 +50,12 @@ final class SimCheckCommand implements Callable<Integer> {
 
   private static final int MAX_SHOWN = 3;
 
-  @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       paramLabel = "FILE",
       description = "The file of recorded operations, in JSON Lines; - for standard input.")
-  private String file;
+  private String file = "";
 
   @Option(
       names = "--steps",
@@ -75,9 +75,6 @@ final class SimCheckCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Print the verdict as one JSON object.")
   private boolean json;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the fields before call().
-  SimCheckCommand() {}
 
   private static final class Versions implements ITypeConverter<Counting> {
     @Override

@@ -25,10 +25,7 @@ import picocli.CommandLine.Spec;
       SimCheckCommand.class
     })
 public final class SimCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before run().
-  SimCommand() {}
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Adds a subcommand to {@code sim} for each workload. */
   public static void addWorkloads(CommandLine sim) {

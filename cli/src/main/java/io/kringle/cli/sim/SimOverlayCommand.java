@@ -1,6 +1,5 @@
 package io.kringle.cli.sim;
 
-import io.kringle.cli.support.DurationConverter;
 import io.kringle.sim.Report;
 import io.kringle.sim.overlay.NodeLifetimes;
 import io.kringle.sim.overlay.OverlayPlan;
@@ -44,7 +43,6 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
   @Option(
       names = "--duration",
       paramLabel = "D",
-      converter = DurationConverter.class,
       defaultValue = "60s",
       description =
           "The virtual time over which the lookups are spread, such as 90s or 2h. Default:"
@@ -60,7 +58,6 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
   @Option(
       names = "--session",
       paramLabel = "D",
-      converter = DurationConverter.class,
       description =
           "The mean time that a node stays in the ring before a new node replaces it. Default: no"
               + " node leaves.")

@@ -1,6 +1,5 @@
 package io.kringle.cli.sim;
 
-import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Progress;
 import io.kringle.sim.Report;
 import io.kringle.workloads.scale.ScalePlan;
@@ -38,7 +37,6 @@ final class SimScaleCommand extends SimulationCommand<ScaleSimulation> {
   @Option(
       names = "--duration",
       paramLabel = "D",
-      converter = DurationConverter.class,
       defaultValue = "60s",
       description =
           "The virtual time that is measured, after a warm-up. Default: ${DEFAULT-VALUE}.")

@@ -27,13 +27,10 @@ abstract class SimulationCommand<S> implements Callable<Integer> {
   private static final Set<String> NOT_REPEATED =
       Set.of("--json", "--log", "--seeds", "--threads", "--history");
 
-  @Spec CommandSpec spec;
+  @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(names = "--json", description = "Print the report as one JSON object.")
   boolean json;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before call().
-  SimulationCommand() {}
 
   /** Validates the options. An {@link IllegalArgumentException} becomes a usage error. */
   abstract S prepare() throws IOException;

@@ -29,7 +29,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -109,25 +108,20 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
                   preset == WorkloadOption.RANDOM
                       ? "chosen at random for each seed"
                       : option.unit().format(preset));
-      spec.addOption(
-          OptionSpec.builder(option.name())
-              .paramLabel(option.unit().label())
-              .type(String.class)
-              .description(help)
-              .build());
+      addOption(spec, option.name(), option.unit().label(), help);
     }
     if (workload.recordsHistory()) {
       String help =
           "Write the client operations of up to 1000 seeds to this file: those of store for"
               + " 'sim check', and those of transactions for Elle.";
-      spec.addOption(
-          OptionSpec.builder(HISTORY)
-              .paramLabel("FILE")
-              .type(String.class)
-              .description(help)
-              .build());
+      addOption(spec, HISTORY, "FILE", help);
     }
     return spec;
+  }
+
+  private static void addOption(CommandSpec spec, String name, String label, String help) {
+    spec.addOption(
+        OptionSpec.builder(name).paramLabel(label).type(String.class).description(help).build());
   }
 
   @Override
@@ -154,13 +148,13 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
       throw CommandFailure.usage(
           (log ? "--log" : "--trace-node") + " requires a single seed, such as --seeds 17..17");
     }
-    if (count > MAX_HISTORIES && value(HISTORY, String.class).isPresent()) {
+    if (count > MAX_HISTORIES && value(HISTORY).isPresent()) {
       throw CommandFailure.usage("--history supports at most " + MAX_HISTORIES + " seeds");
     }
     CountLimits.check("--threads", threads, MAX_THREADS);
     Map<WorkloadOption, Integer> options = new LinkedHashMap<>();
     for (WorkloadOption option : workload.options()) {
-      value(option.name(), String.class).ifPresent(text -> options.put(option, option.parse(text)));
+      value(option.name()).ifPresent(text -> options.put(option, option.parse(text)));
     }
     return new RunConfig(
         first,
@@ -170,8 +164,8 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
         Optional.ofNullable(tracedNode).map(host -> codec -> trace(codec, host)));
   }
 
-  private <T> Optional<T> value(String option, Class<T> type) {
-    return Optional.ofNullable(spec.findOption(option)).map(found -> type.cast(found.getValue()));
+  private Optional<String> value(String option) {
+    return Optional.ofNullable(spec.findOption(option)).map(OptionSpec::getValue);
   }
 
   private MessageTrace trace(Codec codec, String host) {
@@ -182,43 +176,34 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
   @Override
   boolean run(RunConfig config, Report report) {
     SeedRuns runs = runSeeds(config);
-    Stream.concat(Stream.of(Figure.RUNS, Figure.VIOLATIONS), workload.figures().stream())
-        .forEach(
-            figure ->
-                report.add(
-                    figure.key(),
-                    figure.formula().apply(runs.measurements()),
-                    figure.description()));
+    List<Figure> figures = new ArrayList<>(List.of(Figure.RUNS, Figure.VIOLATIONS));
+    figures.addAll(workload.figures());
+    for (Figure figure : figures) {
+      report.add(figure.key(), figure.formula().apply(runs.measurements()), figure.description());
+    }
     report.wallTime().traceHash(runs.traceHash());
     List<Failed> failed = new ArrayList<>();
-    runs.violations()
-        .forEach(
-            (seed, violation) ->
-                failed.add(
-                    new Failed(
-                        seed,
-                        violation,
-                        seeds == null
-                            ? commandLine()
-                            : commandLine("--seeds", seed + ".." + seed))));
+    runs.violations().forEach((seed, why) -> failed.add(new Failed(seed, why, repeating(seed))));
     if (json) {
       report.add("first_failing_seed", failed.isEmpty() ? null : failed.get(0).seed());
       report.add("failed", failed);
     } else {
-      failed.forEach(
-          each ->
-              print(
-                  "seed %d: %s%n  %s --log"
-                      .formatted(each.seed(), each.violation(), each.command())));
+      for (Failed each : failed) {
+        print("seed %d: %s%n  %s --log".formatted(each.seed(), each.violation(), each.command()));
+      }
     }
     return failed.isEmpty();
+  }
+
+  private String repeating(long seed) {
+    return seeds == null ? commandLine() : commandLine("--seeds", seed + ".." + seed);
   }
 
   /** An element of the JSON array {@code failed}. */
   record Failed(long seed, String violation, String command) {}
 
   private SeedRuns runSeeds(RunConfig config) {
-    Optional<String> file = value(HISTORY, String.class);
+    Optional<String> file = value(HISTORY);
     Progress progress = Progress.of("seeds", count);
     AtomicLong done = new AtomicLong();
     try (Writer history =

@@ -120,10 +120,8 @@ public final class ScanCommand implements Runnable {
             entry.contentType().ifPresent(type -> json.put("contentType", type));
             entry.ttlMillis().ifPresent(millis -> json.put("ttlMillis", millis));
           });
-    } else if (values) {
-      Terminal.printLine(TerminalEscapes.text(entry.key()) + "\t", value);
     } else {
-      System.out.println(TerminalEscapes.text(entry.key()));
+      Terminal.printLine(TerminalEscapes.text(entry.key()) + "\t", value);
     }
   }
 }

@@ -286,12 +286,8 @@ public final class StoreCommands {
               defaultValue = "",
               description = "Count only keys with this prefix.")
           String prefix) {
-    StoreJson.Count keys =
-        node.client()
-            .get(StorePaths.COUNT)
-            .param("prefix", prefix)
-            .transfer()
-            .as(StoreJson.Count.class);
+    NodeRequest request = node.client().get(StorePaths.COUNT).param("prefix", prefix);
+    StoreJson.Count keys = request.transfer().as(StoreJson.Count.class);
     node.print(keys, String.valueOf(keys.count()));
   }
 }

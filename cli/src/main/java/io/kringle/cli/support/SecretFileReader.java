@@ -2,7 +2,6 @@ package io.kringle.cli.support;
 
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.TextInput;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +30,7 @@ public final class SecretFileReader {
         }
       }
       return TextInput.read(file).strip();
-    } catch (CharConversionException utf16) {
-      throw CommandFailure.usage(
-          "cannot read " + content + " in " + file + ": " + utf16.getMessage());
+
     } catch (IOException unreadable) {
       throw CommandFailure.usage(
           "cannot read " + content + " in " + file + ": " + FileFailures.explain(unreadable));

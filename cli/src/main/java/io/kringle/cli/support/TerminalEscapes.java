@@ -14,6 +14,11 @@ public final class TerminalEscapes {
     return escaped.toString();
   }
 
+  /** Returns a further line with a name and its escaped value; nothing if the value is empty. */
+  public static String field(String name, String value) {
+    return value.isEmpty() ? "" : "\n" + name + ": " + text(value);
+  }
+
   private static void append(StringBuilder escaped, int point) {
     switch (point) {
       case '\t' -> escaped.append("\\t");

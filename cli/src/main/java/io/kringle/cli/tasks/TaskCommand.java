@@ -1,5 +1,7 @@
 package io.kringle.cli.tasks;
 
+import static io.kringle.cli.support.TerminalEscapes.field;
+
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.TaskStatus;
@@ -79,10 +81,6 @@ public final class TaskCommand {
         + field("body", body.value().orElse(""))
         + field("result", result.value().orElse(""))
         + field("base64", body.base64().or(result::base64).orElse(""));
-  }
-
-  private static String field(String name, String value) {
-    return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
   }
 
   private static byte[] body(TaskStatus task) {

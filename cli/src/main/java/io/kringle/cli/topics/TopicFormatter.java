@@ -48,13 +48,12 @@ final class TopicFormatter {
       return summary;
     }
     TextTable table = new TextTable("CONSUMER", "KIND", "OFFSET", "LAG", "MEMBERS");
-    topic
-        .durables()
-        .forEach(each -> table.add(each.name(), "durable", each.offset(), each.lag(), "-"));
-    topic
-        .groups()
-        .forEach(
-            each -> table.add(each.name(), "group", each.offset(), each.lag(), each.members()));
+    for (TopicStatus.Durable each : topic.durables()) {
+      table.add(each.name(), "durable", each.offset(), each.lag(), "-");
+    }
+    for (TopicStatus.Group each : topic.groups()) {
+      table.add(each.name(), "group", each.offset(), each.lag(), each.members());
+    }
     return summary + "\n\n" + table + (topic.partial() ? "\nfurther consumers are not shown" : "");
   }
 

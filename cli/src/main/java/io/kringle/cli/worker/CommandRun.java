@@ -89,15 +89,14 @@ final class CommandRun {
     try (CommandGuard.Guarded guarded = guard.add(processes, timeout, this::cancel)) {
       Process started = start();
       guarded.started(started);
-      return collect(
-          started,
-          maxBytes,
-          () ->
-              heartbeat.ifPresent(
-                  send -> {
-                    guarded.restartTimeout();
-                    send.run();
-                  }));
+      Runnable onProgress =
+          () -> {
+            if (heartbeat.isPresent()) {
+              guarded.restartTimeout();
+              heartbeat.get().run();
+            }
+          };
+      return collect(started, maxBytes, onProgress);
     } catch (IOException noProcess) {
       throw new FailedException("cannot start the command: " + noProcess.getMessage());
     }
@@ -106,7 +105,7 @@ final class CommandRun {
   private Optional<byte[]> collect(Process started, int maxBytes, Runnable onProgress)
       throws FailedException, InterruptedException {
     try {
-      writeInput(started, input);
+      writeInput(started);
       CommandOutput output = CommandOutput.collect(started, maxBytes, onProgress);
       if (started.exitValue() != 0) {
         throw new FailedException(started.exitValue(), output);
@@ -141,7 +140,7 @@ final class CommandRun {
   /**
    * Writes the input on its own thread, since a command may print before it reads, or never read.
    */
-  private static void writeInput(Process process, byte[] input) {
+  private void writeInput(Process process) {
     Thread writer =
         new Thread(
             () -> {

@@ -109,7 +109,7 @@ public final class CommandWorker {
   public int run(Supplier<NodeRequest> request) throws IOException, InterruptedException {
     // The watchdog needs a moment to start.
     var unused = guard.watchdog();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(options.grace), "kringle-finish"));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "kringle-finish"));
     try {
       return ReconnectingStream.read(
           () ->
@@ -145,16 +145,16 @@ public final class CommandWorker {
   }
 
   /** Stops accepting work. The node ends the stream once it has all results. */
-  private void stop(Duration grace) {
+  private void stop() {
     isStopping = true;
     try {
       if (streamEnded.getCount() > 0) {
         // If this request is lost, the first returned work has the same effect.
         var unused = client.delete(resultsPath).exchangeAsync();
         System.err.println(
-            "kringle: stopping; commands have " + DurationText.of(grace) + " to finish");
+            "kringle: stopping; commands have " + DurationText.of(options.grace) + " to finish");
       }
-      if (!streamEnded.await(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!streamEnded.await(options.grace.toMillis(), TimeUnit.MILLISECONDS)) {
         cancelAll();
       }
       executor.shutdown();
