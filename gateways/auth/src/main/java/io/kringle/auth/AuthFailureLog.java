@@ -1,5 +1,6 @@
 package io.kringle.auth;
 
+import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.io.ClientNetwork;
 import io.kringle.common.io.Logs;
 import io.kringle.spi.FrontendContext;
@@ -50,6 +51,13 @@ public final class AuthFailureLog {
 
   static AuthFailureLog create() {
     return new AuthFailureLog(System::nanoTime, line -> AUDIT.info("{}", line));
+  }
+
+  /** Logs a verdict unless it accepts the token, and returns it. */
+  public Verdict recordIfFailed(
+      String protocol, InetAddress from, String presented, Verdict verdict) {
+    verdict.failure().ifPresent(reason -> record(protocol, from, presented, reason));
+    return verdict;
   }
 
   /**

@@ -134,9 +134,9 @@ public final class Authenticator {
     return verify(claim.get())
         .thenCompose(
             issued -> {
-              if (issued.filter(known -> !known.isExpired(clock.instant())).isPresent()) {
-                return CompletableFuture.completedFuture(
-                    new Verdict.Accepted(issued.get().grant()));
+              Optional<Grant> grant = unexpired(issued);
+              if (grant.isPresent()) {
+                return CompletableFuture.completedFuture(new Verdict.Accepted(grant.get()));
               }
               if (!isRepeated) {
                 failures.count(from);
@@ -171,18 +171,16 @@ public final class Authenticator {
     return new Verdict.Rejected(reason);
   }
 
+  private Optional<Grant> unexpired(Optional<IssuedToken> issued) {
+    return issued.filter(known -> !known.isExpired(clock.instant())).map(IssuedToken::grant);
+  }
+
   /** Returns whether an accepted token is still valid; fails if it cannot be looked up. */
   public CompletionStage<Boolean> isStillValid(Grant grant) {
     if (grant.id().startsWith(RingKeyToken.ID)) {
       return CompletableFuture.completedFuture(
           ringKeys.get().stream().map(RingKeyToken::grantOf).anyMatch(grant::equals));
     }
-    return find(grant.id())
-        .thenApply(
-            issued ->
-                issued
-                    .filter(
-                        known -> known.grant().equals(grant) && !known.isExpired(clock.instant()))
-                    .isPresent());
+    return find(grant.id()).thenApply(issued -> unexpired(issued).equals(Optional.of(grant)));
   }
 }

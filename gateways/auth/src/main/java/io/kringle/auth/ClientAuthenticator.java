@@ -50,9 +50,8 @@ public final class ClientAuthenticator {
       InstantSource clock) {
     this.clock = clock;
     this.nanos = nanos;
-    VerifiedClaims source = new VerifiedClaims(member, nanos);
-    claims = source;
-    authenticator = new Authenticator(() -> source, Optional.empty(), List::of, clock);
+    claims = new VerifiedClaims(member, nanos);
+    authenticator = new Authenticator(() -> claims, Optional.empty(), List::of, clock);
   }
 
   /** Authenticates a token; fails if it cannot be looked up. */
@@ -73,11 +72,7 @@ public final class ClientAuthenticator {
     }
     return authenticator
         .authenticate(claim, from)
-        .thenApply(
-            verdict -> {
-              verdict.failure().ifPresent(reason -> failures.record("client", from, id, reason));
-              return conclude(id, verdict);
-            });
+        .thenApply(verdict -> conclude(id, failures.recordIfFailed("client", from, id, verdict)));
   }
 
   private synchronized Verdict conclude(String id, Verdict verdict) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * is 32 random bytes, so its hash needs neither salt nor stretching. This object retains only the
  * hash.
  */
-final class Token {
+record Token(String id, String hash) {
   /** The id of a node's local token, which is not stored in the ring. */
   static final String LOCAL = "local";
 
@@ -29,17 +29,9 @@ final class Token {
   private static final int ID_BYTES = 8;
   private static final int SECRET_BYTES = 32;
 
-  private final String id;
-  private final String hash;
-
-  private Token(String id, String hash) {
-    this.id = id;
-    this.hash = hash;
-  }
-
   static Optional<Token> parse(String text) {
     Matcher form = FORM.matcher(text);
-    return form.matches() ? Optional.of(new Token(form.group(1), hash(text))) : Optional.empty();
+    return form.matches() ? Optional.of(new Token(form.group(1), hashOf(text))) : Optional.empty();
   }
 
   /** Returns the text of a new token of the ring. */
@@ -56,17 +48,9 @@ final class Token {
     return "kringle_" + id + "_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
   }
 
-  private static String hash(String text) {
+  private static String hashOf(String text) {
     byte[] digest = Sha256.newDigest().digest(text.getBytes(US_ASCII));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-  }
-
-  String id() {
-    return id;
-  }
-
-  String hash() {
-    return hash;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.kringle.grpc;
 
 import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requireBetween;
 import static io.kringle.common.SettingRules.requirePositive;
 
 import io.kringle.ring.Endpoint;
@@ -59,11 +60,7 @@ public record GrpcSettings(
         "listen",
         "(--grpc) must be set for --flood-seeds and --flood-scan",
         "empty");
-    require(
-        maxNeighbours >= 1 && maxNeighbours <= 1024,
-        "max-neighbours",
-        "must be between 1 and 1024",
-        maxNeighbours);
+    requireBetween("max-neighbours", maxNeighbours, 1, 1024);
     require(seeds.size() <= maxNeighbours, "seeds", "must be at most max-neighbours", seeds.size());
     requirePositive("max-rate", maxRate);
     require(maxQueueBytes >= 256 << 10, "max-queue", "must be at least 262144", maxQueueBytes);

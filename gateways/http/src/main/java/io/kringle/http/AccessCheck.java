@@ -6,7 +6,7 @@ import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.access.Grant;
-import io.kringle.http.model.UnverifiedToken;
+import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -92,12 +92,9 @@ final class AccessCheck {
                         "cannot verify the token, because the nodes that store it are unavailable;"
                             + " retry later, or use this node's own token, from the file"
                             + " admin-token in its data directory")
-                    .header(UnverifiedToken.HEADER, "true");
+                    .header(TokenJson.UNVERIFIED_HEADER, "true");
               }
-              verdict
-                  .failure()
-                  .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
-              return granted(verdict);
+              return granted(failures.recordIfFailed(PROTOCOL, request.from(), token, verdict));
             });
   }
 
@@ -111,7 +108,7 @@ final class AccessCheck {
     String reason = ((Verdict.Rejected) verdict).reason();
     ProblemException rejection = unauthorized(reason);
     throw reason.equals(Verdict.LOST)
-        ? rejection.header(UnverifiedToken.HEADER, "true")
+        ? rejection.header(TokenJson.UNVERIFIED_HEADER, "true")
         : rejection;
   }
 

@@ -61,9 +61,8 @@ final class BrowserRules {
       if (!isAllowed(origin, host)) {
         throw new ProblemException(
             403,
-            "the origin '"
-                + origin
-                + "' is not allowed; add it to kringle.http-gateway.allowed-origins");
+            "the origin '%s' is not allowed; add it to kringle.http-gateway.allowed-origins"
+                .formatted(origin));
       }
     }
     if (isOfBrowser(request) && WITH_BODY.contains(request.method()) && canBeForm(request)) {
@@ -104,14 +103,12 @@ final class BrowserRules {
    * stream as an image source, and would then consume messages meant for others.
    */
   static void checkStream(HttpRequest request) {
-    Optional<String> site = Optional.ofNullable(request.headers().get(SITE));
-    if (site.filter(BrowserRules::isOtherSite).isPresent() && !request.headers().contains(ORIGIN)) {
+    String site = request.headers().get(SITE, "none");
+    if (!site.equals("same-origin")
+        && !site.equals("none")
+        && !request.headers().contains(ORIGIN)) {
       throw new ProblemException(403, "a cross-site stream request must have an Origin header");
     }
-  }
-
-  private static boolean isOtherSite(String site) {
-    return !site.equals("same-origin") && !site.equals("none");
   }
 
   /** Returns the response to a CORS preflight request; empty for any other request. */

@@ -8,6 +8,7 @@ import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.RouteContext;
 import io.kringle.http.route.StreamSlots;
+import io.kringle.http.server.ConnectionLimits;
 import io.kringle.http.server.HttpServer;
 import io.kringle.http.server.PemFiles;
 import io.kringle.http.server.Tls;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,15 @@ import org.slf4j.Logger;
 public final class HttpFrontend implements Frontend {
   private static final Logger LOG = Logs.get(HttpFrontend.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration MIN_IDLE = Duration.ofSeconds(60);
+
+  /** Separates the timeouts of two layers, so that the inner one fires first. */
+  private static final Duration MARGIN = Duration.ofSeconds(5);
+
+  private static final int HEARTBEATS = 3;
 
   @Override
   public String name() {
@@ -68,17 +79,14 @@ public final class HttpFrontend implements Frontend {
         gateway
             .tls()
             .certificates()
-            .map(
-                chain ->
-                    new Tls(
-                        new PemFiles(Path.of(chain), Path.of(gateway.tls().key().orElseThrow())),
-                        names));
+            .map(chain -> new PemFiles(Path.of(chain), Path.of(gateway.tls().key().orElseThrow())))
+            .map(files -> new Tls(files, names));
     BrowserRules browsers =
         new BrowserRules(
             new HostNames(at, names, () -> tls.map(Tls::hosts).orElse(List.of())),
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
-    ServerLimits limits = ServerLimits.of(gateway, settings.storeTimeout());
+    ConnectionLimits limits = limits(gateway, settings.storeTimeout());
     AccessCheck access =
         new AccessCheck(
             authenticator(context, settings, at), AuthFailureLog.of(context), limits.connections());
@@ -87,12 +95,29 @@ public final class HttpFrontend implements Frontend {
         new RouteContext(
             context,
             settings,
-            limits.maxTimeout(),
+            limits.response().minus(MARGIN),
             new BodyReader(HeapShares.HTTP_BODIES.bytes()),
             slots);
-    return HttpServer.start(
-            at, limits.ofConnections(), tls, new HttpGateway(shared, browsers, access))
+    return HttpServer.start(at, limits, tls, new HttpGateway(shared, browsers, access))
         .thenApply(server -> new Running(server, slots, tls).withMeters(context.node().meters()));
+  }
+
+  /**
+   * Derives the limits of the server, which must never interrupt a request that the gateway allows.
+   * So the idle timeout exceeds the heartbeat interval and any response time.
+   */
+  static ConnectionLimits limits(GatewaySettings gateway, Duration storeTimeout) {
+    Duration work = Collections.max(List.of(storeTimeout, gateway.timeout()));
+    Duration heartbeats = gateway.heartbeat().multipliedBy(HEARTBEATS);
+    Duration request = work.plus(BodyReader.TIMEOUT).plus(MARGIN.multipliedBy(2));
+    Duration idle = Collections.max(List.of(MIN_IDLE, heartbeats, request));
+    return new ConnectionLimits(
+        gateway.maxEventStreams() + gateway.reservedConnections(),
+        HEAD_TIMEOUT,
+        idle,
+        BodyReader.TIMEOUT,
+        idle.minus(MARGIN),
+        HeapShares.HTTP_RESPONSES.bytes());
   }
 
   private static Optional<Authenticator> authenticator(

@@ -26,11 +26,7 @@ final class PathTree {
   private @Nullable PathTree variable;
   private final List<Route> routes = new ArrayList<>();
 
-  PathTree() {
-    this("");
-  }
-
-  private PathTree(String segment) {
+  PathTree(String segment) {
     this.segment = segment;
   }
 
@@ -49,7 +45,7 @@ final class PathTree {
   private PathTree grow(String next, Route route) {
     if (!PathTemplate.isVariable(next)) {
       require(variable == null, route, "a route that has a path variable in place of " + next);
-      return literals.computeIfAbsent(next, segment -> new PathTree(segment));
+      return literals.computeIfAbsent(next, PathTree::new);
     }
     PathTree below = variable == null ? new PathTree(next) : variable;
     require(

@@ -23,7 +23,7 @@ public final class RouteTable {
   public static final List<Route> ROUTES =
       PROVIDERS.stream().flatMap(provider -> provider.routes().stream()).toList();
 
-  private final PathTree paths = new PathTree();
+  private final PathTree paths = new PathTree("");
 
   /** Throws {@link IllegalArgumentException} if a request could match two routes. */
   public RouteTable(List<Route> routes) {

@@ -9,8 +9,8 @@ import io.kringle.http.route.ProblemException;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.spi.FrontendContext;
+import io.kringle.webrtc.BrowserSession.DeliveryResult;
 import io.kringle.webrtc.SessionAddress.Delivery;
-import io.kringle.webrtc.SignalInbox.DeliveryResult;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.Map;
@@ -265,6 +265,6 @@ final class Signalling {
       supersede(session);
       return DeliveryResult.QUEUED;
     }
-    return session.inbox.add(delivery.sender(), delivery.sequence(), delivery.signal().get());
+    return session.receive(delivery.sender(), delivery.sequence(), delivery.signal().get());
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.webrtc;
 
+import io.kringle.common.SettingRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +28,7 @@ public record WebRtcConfig(
     require(
         turnSecretFile.isPresent() || iceServers.stream().noneMatch(url -> url.startsWith("turn")),
         "turn-secret-file must be set, because ice-servers has a TURN server");
-    require(
-        signalsPerSecond >= 1, "signals-per-second must be at least 1, was " + signalsPerSecond);
+    SettingRules.requirePositive("signals-per-second", signalsPerSecond);
     require(
         deliveryTimeout.compareTo(Duration.ofMillis(1)) >= 0
             && deliveryTimeout.compareTo(Duration.ofDays(365)) <= 0,

@@ -130,15 +130,12 @@ public final class WebRtcRoutes implements RouteProvider {
         });
     byte[] first =
         QueuedEvent.json("challenge", new WebRtcJson.Challenge(session.secret, session.challenge));
-    return completedFuture(
-        EventStream.response(
-            request,
-            first,
-            session.events,
-            () -> {
-              slot.release();
-              signalling.close(session);
-            }));
+    Runnable release =
+        () -> {
+          slot.release();
+          signalling.close(session);
+        };
+    return completedFuture(EventStream.response(request, first, session.events, release));
   }
 
   private static CompletionStage<Response> register(Request request) {

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
 import io.kringle.common.io.Logs;
+import io.kringle.http.server.ConnectionLimits;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.testkit.Await;
@@ -158,7 +159,7 @@ class StreamLimitsTest {
 
   @Test
   void theServersLimitsFollowFromTheGateways() {
-    ServerLimits limits =
+    ConnectionLimits limits =
         limits(
             NodeConfig.load(
                 Optional.empty(),
@@ -173,16 +174,14 @@ class StreamLimitsTest {
                     "10m")));
     assertThat(limits.connections()).isEqualTo(5_007);
     assertThat(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
-    assertThat(limits.responseTimeout())
-        .isLessThan(limits.idle())
-        .isGreaterThan(Duration.ofMinutes(10));
+    assertThat(limits.response()).isLessThan(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
 
-    ServerLimits usual = limits(NodeConfig.defaults());
+    ConnectionLimits usual = limits(NodeConfig.defaults());
     assertThat(usual.connections()).isEqualTo(2_000);
     assertThat(usual.idle()).isEqualTo(Duration.ofSeconds(60));
   }
 
-  private static ServerLimits limits(NodeConfig config) {
-    return ServerLimits.of(config.gateway(), config.requestLimits().timeout());
+  private static ConnectionLimits limits(NodeConfig config) {
+    return HttpFrontend.limits(config.gateway(), config.requestLimits().timeout());
   }
 }

@@ -24,8 +24,8 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Decides which addresses the gRPC gateway may serve and dial, and with which credentials. */
 final class MeshSecurity {
@@ -54,17 +54,14 @@ final class MeshSecurity {
 
   /** Throws {@link IllegalArgumentException} if an address in the settings is not permitted. */
   void checkSettings(Endpoint listen) {
-    Stream.of(
-            List.of(listen),
-            settings.seeds().stream().map(Endpoint::parse).toList(),
-            settings.scan().map(Ipv4Range::scanTargets).orElse(List.of()))
-        .flatMap(List::stream)
-        .filter(address -> !mayDial(address))
-        .findFirst()
-        .ifPresent(
-            address -> {
-              throw new IllegalArgumentException(address.host() + NEEDS_TLS);
-            });
+    List<Endpoint> addresses = new ArrayList<>(List.of(listen));
+    settings.seeds().forEach(seed -> addresses.add(Endpoint.parse(seed)));
+    settings.scan().map(Ipv4Range::scanTargets).ifPresent(addresses::addAll);
+    for (Endpoint address : addresses) {
+      if (!mayDial(address)) {
+        throw new IllegalArgumentException(address.host() + NEEDS_TLS);
+      }
+    }
   }
 
   /**

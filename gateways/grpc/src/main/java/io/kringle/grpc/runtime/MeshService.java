@@ -185,13 +185,7 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
     return authenticator
         .orElseThrow()
         .authenticate(token, caller.address())
-        .thenApply(
-            verdict -> {
-              verdict
-                  .failure()
-                  .ifPresent(why -> failures.record("grpc", caller.address(), token, why));
-              return verdict;
-            });
+        .thenApply(verdict -> failures.recordIfFailed("grpc", caller.address(), token, verdict));
   }
 
   private static Grant authorize(Verdict verdict) {

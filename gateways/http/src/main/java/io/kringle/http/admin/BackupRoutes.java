@@ -134,16 +134,13 @@ public final class BackupRoutes implements RouteProvider {
     }
     return request.read(
         BackupService.MAX_PAGE_BYTES,
-        page ->
-            ok(
-                conflicting(
-                    prefix.isPresent()
-                        ? service(request)
-                            .merge(plan, prefix.get(), page)
-                            .thenApply(BackupJson.Written::new)
-                        : service(request)
-                            .write(plan, page)
-                            .thenApply(done -> new BackupJson.Written(0)))));
+        page -> {
+          CompletionStage<Integer> merged =
+              prefix.isPresent()
+                  ? service(request).merge(plan, prefix.get(), page)
+                  : service(request).write(plan, page).thenApply(done -> 0);
+          return ok(conflicting(merged.thenApply(BackupJson.Written::new)));
+        });
   }
 
   private static RestorePlan plan(Request request) {

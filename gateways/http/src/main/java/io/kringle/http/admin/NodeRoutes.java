@@ -33,7 +33,6 @@ import io.kringle.http.model.RingJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.Request;
-import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.server.Response;
@@ -97,7 +96,10 @@ public final class NodeRoutes implements RouteProvider {
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.RecoveryRequest.class)
             .returns(ArcRecovery.class)
-            .to(NodeRoutes::recover),
+            .to(
+                (request, arc) ->
+                    request.readJson(
+                        RingJson.RecoveryRequest.class, asked -> recover(request, arc, asked))),
         post(
                 "recoverGap",
                 AdminPaths.GAP_RECOVERY,
@@ -107,7 +109,9 @@ public final class NodeRoutes implements RouteProvider {
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.GapRequest.class)
             .returns(GapRecovery.class)
-            .to(NodeRoutes::recoverGap),
+            .to(
+                request ->
+                    request.readJson(RingJson.GapRequest.class, gap -> recoverGap(request, gap))),
         delete(
                 "deleteCollection",
                 AdminPaths.COLLECTION,
@@ -198,13 +202,11 @@ public final class NodeRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> leave(Request request) {
-    return request.read(
-        body -> {
-          RingJson.LeaveRequest leave = RequestJson.parse(body, RingJson.LeaveRequest.class);
-          Duration timeout = timeout(leave.timeout());
-          return conflicting(request.node().startLeave(leave.force(), timeout))
-              .thenApply(progress -> json(202, progress));
-        });
+    return request.readJson(
+        RingJson.LeaveRequest.class,
+        leave ->
+            conflicting(request.node().startLeave(leave.force(), timeout(leave.timeout())))
+                .thenApply(progress -> json(202, progress)));
   }
 
   static Duration timeout(Optional<String> text) {
@@ -218,51 +220,39 @@ public final class NodeRoutes implements RouteProvider {
             () -> badRequest("timeout must be a positive duration, " + DurationText.EXAMPLES));
   }
 
-  private static CompletionStage<Response> recover(Request request, String arc) {
-    return request.read(
-        body -> {
-          RecoveryConsent consent =
-              consent(RequestJson.parse(body, RingJson.RecoveryRequest.class));
-          return request
-              .node()
-              .recover(arc, consent)
-              .thenApply(result -> recovered(result, consent));
-        });
+  private static CompletionStage<Response> recover(
+      Request request, String arc, RingJson.RecoveryRequest asked) {
+    RecoveryConsent loss =
+        asked.acceptIncomplete() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.LOSE_WRITES;
+    return request
+        .node()
+        .recover(arc, asked.acceptDataLoss() ? loss : RecoveryConsent.DRY_RUN)
+        .thenApply(
+            result ->
+                result.recovered() || !asked.acceptDataLoss()
+                    ? json(200, result)
+                    : rejection(result));
   }
 
-  private static CompletionStage<Response> recoverGap(Request request) {
-    return request.read(
-        body -> {
-          RingJson.GapRequest gap = RequestJson.parse(body, RingJson.GapRequest.class);
-          RecoveryConsent consent =
-              gap.acceptDataLoss() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.DRY_RUN;
-          return request
-              .node()
-              .recoverGap(validated(() -> new IdRange(gap.from(), gap.to())), consent)
-              .thenApply(
-                  result ->
-                      result.recovered() || !gap.acceptDataLoss()
-                          ? json(200, result)
-                          : problem(409, String.join("; ", result.obstacles())));
-        });
-  }
-
-  private static RecoveryConsent consent(RingJson.RecoveryRequest request) {
-    if (!request.acceptDataLoss()) {
-      return RecoveryConsent.DRY_RUN;
-    }
-    return request.acceptIncomplete() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.LOSE_WRITES;
-  }
-
-  private static Response recovered(ArcRecovery result, RecoveryConsent consent) {
-    if (result.recovered() || consent == RecoveryConsent.DRY_RUN) {
-      return json(200, result);
-    }
+  private static Response rejection(ArcRecovery result) {
     return problem(
         409,
         result.obstacles().isEmpty()
             ? "this replica does not have all records; set acceptIncomplete to recover it anyway"
             : String.join("; ", result.obstacles()));
+  }
+
+  private static CompletionStage<Response> recoverGap(Request request, RingJson.GapRequest gap) {
+    RecoveryConsent consent =
+        gap.acceptDataLoss() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.DRY_RUN;
+    return request
+        .node()
+        .recoverGap(validated(() -> new IdRange(gap.from(), gap.to())), consent)
+        .thenApply(
+            result ->
+                result.recovered() || !gap.acceptDataLoss()
+                    ? json(200, result)
+                    : problem(409, String.join("; ", result.obstacles())));
   }
 
   private static CompletionStage<Response> metrics(Request request) {

@@ -21,7 +21,6 @@ import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
-import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
@@ -96,9 +95,9 @@ public final class TokenRoutes implements RouteProvider {
 
   private static CompletionStage<Response> create(Request request) {
     return request
-        .read(
-            body -> {
-              TokenJson.Creation json = RequestJson.parse(body, TokenJson.Creation.class);
+        .readJson(
+            TokenJson.Creation.class,
+            json -> {
               Instant now = request.node().clock().now();
               Optional<Instant> expires =
                   expiry(request.caller(), json.expires().map(TokenRoutes::ttl), now);
@@ -185,17 +184,13 @@ public final class TokenRoutes implements RouteProvider {
         secret);
   }
 
+  private static TokenJson.Page describe(Tokens.Page page) {
+    return new TokenJson.Page(
+        page.tokens().stream().map(each -> describe(each, Optional.empty())).toList(), page.next());
+  }
+
   private static CompletionStage<Response> list(Request request) {
-    return ok(
-        tokens(request)
-            .list(request.query().text("after"))
-            .thenApply(
-                page ->
-                    new TokenJson.Page(
-                        page.tokens().stream()
-                            .map(each -> describe(each, Optional.empty()))
-                            .toList(),
-                        page.next())));
+    return ok(tokens(request).list(request.query().text("after")).thenApply(TokenRoutes::describe));
   }
 
   /** Takes an id or a whole token. No error quotes more than the id. */

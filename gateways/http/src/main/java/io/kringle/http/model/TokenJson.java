@@ -7,6 +7,12 @@ import java.util.Optional;
 
 /** The JSON documents of {@code /v1/tokens}. */
 public final class TokenJson {
+  /**
+   * Marks a response to a request whose token the ring cannot verify at present. Is {@code true}
+   * with 503 if the token's record is unavailable, and with 401 if it is lost.
+   */
+  public static final String UNVERIFIED_HEADER = "Kringle-Token-Unverified";
+
   private TokenJson() {}
 
   /** The request to create a token; {@code expires} is a duration such as {@code 90d}. */

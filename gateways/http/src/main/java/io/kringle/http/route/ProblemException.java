@@ -7,7 +7,6 @@ import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +31,7 @@ public final class ProblemException extends RuntimeException {
   public ProblemException(int status, KringleException failure) {
     this(
         status,
-        "urn:kringle:" + failure.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        "urn:kringle:" + HttpJson.name(failure.kind()),
         String.valueOf(failure.getMessage()));
     failure.retryAfter().ifPresent(this::retryAfter);
   }
@@ -75,15 +74,12 @@ public final class ProblemException extends RuntimeException {
     return switch (kind) {
       case INVALID -> 400;
       case PERMISSION_DENIED -> 403;
-      case NO_ACCEPTOR, NO_SERVICE -> 404;
-      case NOT_A_NUMBER, OVERFLOW -> 409;
-      case NOT_HELD -> 409;
+      case NOT_FOUND, NO_ACCEPTOR, NO_SERVICE -> 404;
+      case NOT_A_NUMBER, OVERFLOW, NOT_HELD -> 409;
       case FENCED -> 412;
-      case NOT_FOUND -> 404;
-      case CORRUPT -> 422;
+      case CORRUPT, SERVICE_ERROR -> 422;
       case NO_SPACE -> 507;
       case TOO_LARGE -> 413;
-      case SERVICE_ERROR -> 422;
       case REFUSED -> 502;
       // Not 503, whose Retry-After would make a client repeat an operation that may have happened.
       case TIMEOUT, OUTCOME_UNKNOWN -> 504;

@@ -104,6 +104,12 @@ public record Request(
         .read(caller, body, maxBytes, bytes -> whileConnected(() -> handler.apply(bytes)));
   }
 
+  /** Reads a JSON body into a record, as {@link RequestJson#parse} does. */
+  public <B, T> CompletionStage<T> readJson(
+      Class<B> type, Function<B, CompletionStage<T>> handler) {
+    return read(bytes -> handler.apply(RequestJson.parse(bytes, type)));
+  }
+
   /** Rejects a compressed body with 415. */
   public void requireUncompressed() {
     if (!header("Content-Encoding").orElse("identity").equals("identity")) {

@@ -1,5 +1,7 @@
 package io.kringle.http.server;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.kringle.common.io.Logs;
 import io.kringle.http.server.ConnectionTable.Phase;
 import io.netty.channel.Channel;
@@ -26,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
@@ -71,13 +72,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     this.channel = channel;
     this.from = from;
     this.decoder = decoder;
-    handler = server.handler();
-    limits = server.limits();
-    ticks =
-        channel
-            .eventLoop()
-            .scheduleWithFixedDelay(
-                this::tick, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+    handler = server.handler;
+    limits = server.limits;
+    long nanos = TICK.toNanos();
+    ticks = channel.eventLoop().scheduleWithFixedDelay(this::tick, nanos, nanos, NANOSECONDS);
   }
 
   @Override
@@ -131,9 +129,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   private void begin(HttpRequest head) {
-    Exchange next = new Exchange(channel, limits, server.memory().open(), head, this);
+    Exchange next = new Exchange(channel, limits, server.memory.open(), head, this);
     exchange = Optional.of(next);
-    isOverCapacity = server.connections().isSaturated();
+    isOverCapacity = server.connections.isSaturated();
     if (isOverCapacity) {
       next.markLast();
     }
@@ -166,7 +164,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   private void enter(Phase next) {
     phase = next;
-    server.connections().move(this, next);
+    server.connections.move(this, next);
   }
 
   @Override

@@ -34,12 +34,12 @@ public final class HttpServer {
   private static final int MAX_THREADS = 4;
   private static final int BACKLOG = 1_024;
 
-  private final RequestHandler handler;
-  private final ConnectionLimits limits;
+  final RequestHandler handler;
+  final ConnectionLimits limits;
   private final Optional<Tls> tls;
   private final EventLoopGroup threads;
-  private final ResponseMemory memory;
-  private final ConnectionTable<HttpConnection> connections;
+  final ResponseMemory memory;
+  final ConnectionTable<HttpConnection> connections;
   private final CompletableFuture<Channel> listening = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicBoolean isStopRequested = new AtomicBoolean();
@@ -113,7 +113,8 @@ public final class HttpServer {
     tls.ifPresent(secure -> channel.pipeline().addLast(secure.first()));
     channel
         .pipeline()
-        .addLast(ProtocolSniffer.ofText(), decoder, new HttpResponseEncoder(), connection);
+        .addLast(
+            new ProtocolSniffer(Optional.empty()), decoder, new HttpResponseEncoder(), connection);
     connections.add(connection, ClientNetwork.of(from)).ifPresent(HttpConnection::close);
     if (isStopping) {
       connection.end();
@@ -125,10 +126,6 @@ public final class HttpServer {
     endWhenAllClosed();
   }
 
-  ConnectionTable<HttpConnection> connections() {
-    return connections;
-  }
-
   public int openConnections() {
     return connections.size();
   }
@@ -136,18 +133,6 @@ public final class HttpServer {
   /** Returns the number of connections that were closed to admit others, since the start. */
   public long evictedConnections() {
     return connections.evicted();
-  }
-
-  ResponseMemory memory() {
-    return memory;
-  }
-
-  RequestHandler handler() {
-    return handler;
-  }
-
-  ConnectionLimits limits() {
-    return limits;
   }
 
   /** Returns the bound address, with the actual port. */

@@ -22,16 +22,9 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
 
   private final Optional<String> rejection;
 
-  private ProtocolSniffer(Optional<String> rejection) {
+  /** With a {@code rejection}, the sniffer rejects text too, for that reason. */
+  ProtocolSniffer(Optional<String> rejection) {
     this.rejection = rejection;
-  }
-
-  static ProtocolSniffer ofText() {
-    return new ProtocolSniffer(Optional.empty());
-  }
-
-  static ProtocolSniffer rejecting(String reason) {
-    return new ProtocolSniffer(Optional.of(reason));
   }
 
   @Override

@@ -105,16 +105,15 @@ final class Renewals {
   }
 
   private static boolean isIssuedBy(X509Certificate certificate, List<X509Certificate> issuers) {
-    return issuers.stream()
-        .anyMatch(
-            issuer -> {
-              try {
-                certificate.verify(issuer.getPublicKey());
-                return true;
-              } catch (GeneralSecurityException other) {
-                return false;
-              }
-            });
+    for (X509Certificate issuer : issuers) {
+      try {
+        certificate.verify(issuer.getPublicKey());
+        return true;
+      } catch (GeneralSecurityException other) {
+        // The next issuer may have signed it.
+      }
+    }
+    return false;
   }
 
   /** Returns whether the JDK's trust store accepts a chain. */

@@ -24,7 +24,9 @@ public interface ResponseStream {
   record Heartbeat(Duration every, byte[] text) {}
 
   /** Returns the heartbeat; empty if the format of the body has no room for one. */
-  Optional<Heartbeat> heartbeat();
+  default Optional<Heartbeat> heartbeat() {
+    return Optional.empty();
+  }
 
   /**
    * Starts the stream. Called once, before {@link #next}.

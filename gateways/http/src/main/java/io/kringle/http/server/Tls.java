@@ -83,7 +83,7 @@ public final class Tls {
     return new OptionalSslHandler(loaded.context()) {
       @Override
       protected ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-        return ProtocolSniffer.rejecting("this port requires TLS: use https://");
+        return new ProtocolSniffer(Optional.of("this port requires TLS: use https://"));
       }
     };
   }

@@ -100,11 +100,6 @@ public final class DownloadStream implements ResponseStream {
   }
 
   @Override
-  public Optional<Heartbeat> heartbeat() {
-    return Optional.empty();
-  }
-
-  @Override
   public void begin(Runnable toBeCalled) {
     ready = toBeCalled;
   }

@@ -15,7 +15,7 @@ import java.util.WeakHashMap;
  * Encodes a payload as a server-sent event, chunk by chunk while the client reads. A payload that
  * waits for many clients is therefore in memory only once.
  */
-final class PayloadText implements Iterable<byte[]> {
+final class PayloadText implements Iterator<byte[]> {
   /** The payload bytes per chunk; a multiple of three, the unit of Base64. */
   static final int CHUNK = 3 << 13;
 
@@ -29,6 +29,8 @@ final class PayloadText implements Iterable<byte[]> {
   private final String head;
   private final byte[] payload;
   private final boolean isText;
+  private int at;
+  private boolean isOver;
 
   /**
    * Creates an event.
@@ -59,27 +61,19 @@ final class PayloadText implements Iterable<byte[]> {
   }
 
   @Override
-  public Iterator<byte[]> iterator() {
-    return new Iterator<>() {
-      private int at;
-      private boolean isOver;
+  public boolean hasNext() {
+    return !isOver;
+  }
 
-      @Override
-      public boolean hasNext() {
-        return !isOver;
-      }
-
-      @Override
-      public byte[] next() {
-        if (isOver) {
-          throw new NoSuchElementException();
-        }
-        int from = at;
-        at = Math.min(payload.length, from + CHUNK);
-        isOver = at == payload.length;
-        return chunk(from, at);
-      }
-    };
+  @Override
+  public byte[] next() {
+    if (isOver) {
+      throw new NoSuchElementException();
+    }
+    int from = at;
+    at = Math.min(payload.length, from + CHUNK);
+    isOver = at == payload.length;
+    return chunk(from, at);
   }
 
   private byte[] chunk(int from, int to) {

@@ -47,7 +47,7 @@ public record QueuedEvent(Iterable<byte[]> text, byte[] content, CompletableFutu
         () -> {
           boolean isText = PayloadText.isText(payload);
           String fields = head + "event: " + (isText ? type : binaryType) + "\n";
-          return new PayloadText(fields, payload, isText).iterator();
+          return new PayloadText(fields, payload, isText);
         },
         payload,
         new CompletableFuture<>());

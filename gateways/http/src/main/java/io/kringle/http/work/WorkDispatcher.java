@@ -96,12 +96,8 @@ public final class WorkDispatcher {
     }
     dispatch();
     onTimeout(item, startTimeout, () -> expire(item));
-    onTimeout(
-        item,
-        timeout,
-        () ->
-            item.fail(
-                UnfinishedException.lost("the worker connected over HTTP did not reply in time")));
+    String late = "the worker connected over HTTP did not reply in time";
+    onTimeout(item, timeout, () -> item.fail(UnfinishedException.lost(late)));
     return result;
   }
 
@@ -177,10 +173,8 @@ public final class WorkDispatcher {
 
   /** Assigns waiting items to free slots, and drops the items that have ended. */
   void dispatch() {
-    Optional<Runnable> next = next();
-    while (next.isPresent()) {
+    for (Optional<Runnable> next = next(); next.isPresent(); next = next()) {
       next.get().run();
-      next = next();
     }
   }
 
@@ -231,7 +225,7 @@ public final class WorkDispatcher {
      * Withdraws an item that has ended without a reply from this worker, or notifies the worker.
      */
     private void over(long number, QueuedEvent event) {
-      if (isInFlight(number)) {
+      if (inFlight(number).isPresent()) {
         boolean isDelivered = !events.remove(event);
         if (isDelivered) {
           events.offer(QueuedEvent.of(QueuedEvent.json(number, "over", new WorkJson.Over())));
@@ -242,9 +236,9 @@ public final class WorkDispatcher {
       }
     }
 
-    private boolean isInFlight(long number) {
+    private Optional<Result> inFlight(long number) {
       synchronized (WorkDispatcher.this) {
-        return unanswered.containsKey(number);
+        return Optional.ofNullable(unanswered.get(number));
       }
     }
 
@@ -259,11 +253,9 @@ public final class WorkDispatcher {
 
     /** Passes on a heartbeat; false if the item is unknown or has ended. */
     boolean heartbeat(long number) {
-      Result result;
-      synchronized (WorkDispatcher.this) {
-        result = unanswered.get(number);
-      }
-      return result != null && !result.isDone() && result.heartbeat.getAsBoolean();
+      return inFlight(number)
+          .filter(result -> !result.isDone() && result.heartbeat.getAsBoolean())
+          .isPresent();
     }
 
     /** Records a reply; false if the item is unknown or has ended. */
@@ -278,18 +270,15 @@ public final class WorkDispatcher {
 
     /** Frees the slot of an item; returns whether {@code complete} has decided its outcome. */
     private boolean settle(long number, Predicate<Result> complete) {
-      Optional<Result> taken = remove(number);
+      Optional<Result> taken;
+      synchronized (WorkDispatcher.this) {
+        taken = Optional.ofNullable(unanswered.remove(number));
+      }
       dispatch();
       boolean isCompleted = taken.filter(complete).isPresent();
       taken.ifPresent(result -> result.released.complete(null));
       endIfDone();
       return isCompleted;
-    }
-
-    private Optional<Result> remove(long number) {
-      synchronized (WorkDispatcher.this) {
-        return Optional.ofNullable(unanswered.remove(number));
-      }
     }
 
     /** Fails the items in flight as lost: the client may have handled any of them. */

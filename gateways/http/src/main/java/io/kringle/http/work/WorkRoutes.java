@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The HTTP endpoints by which a remote worker posts results and closes its event stream. */
 public final class WorkRoutes implements RouteProvider {
@@ -83,30 +84,23 @@ public final class WorkRoutes implements RouteProvider {
     boolean isReturned = request.query().flag("returned");
     WorkStreams.Session session = WorkStreams.find(request, stream);
     Optional<Function<byte[], RuntimeException>> failure = failure(request.query(), session);
+    WorkDispatcher.Worker worker = session.worker();
+    Predicate<byte[]> report =
+        body -> {
+          if (failure.isPresent()) {
+            return worker.fail(number, failure.get().apply(body));
+          } else if (isReturned) {
+            // The worker gets no more items, or it would receive this one again forever.
+            session.retire().run();
+            String reason = "the worker connected over HTTP declined the call or task";
+            return worker.fail(number, UnfinishedException.notStarted(reason));
+          }
+          return worker.complete(number, body);
+        };
+    boolean isError = request.query().text("error").isPresent();
+    int maxBytes = isError ? ServiceException.MAX_BODY_BYTES : session.maxResultBytes();
     return noContentOr404(
-        request.read(
-            request.query().text("error").isPresent()
-                ? ServiceException.MAX_BODY_BYTES
-                : session.maxResultBytes(),
-            body -> {
-              boolean isRecorded;
-              if (failure.isPresent()) {
-                isRecorded = session.worker().fail(number, failure.get().apply(body));
-              } else if (isReturned) {
-                // The worker gets no more items, or it would receive this one again forever.
-                session.retire().run();
-                isRecorded =
-                    session
-                        .worker()
-                        .fail(
-                            number,
-                            UnfinishedException.notStarted(
-                                "the worker connected over HTTP declined the call or task"));
-              } else {
-                isRecorded = session.worker().complete(number, body);
-              }
-              return CompletableFuture.completedFuture(isRecorded);
-            }),
+        request.read(maxBytes, body -> CompletableFuture.completedFuture(report.test(body))),
         "no caller is waiting any more for the result of the call or task with number " + number);
   }
 

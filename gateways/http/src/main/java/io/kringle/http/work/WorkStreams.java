@@ -97,17 +97,14 @@ public final class WorkStreams {
           events.end();
         });
     byte[] first = QueuedEvent.json("serving", new WorkJson.Serving("/v1/work/" + id));
-    return CompletableFuture.completedFuture(
-        EventStream.response(
-            request,
-            first,
-            events,
-            () -> {
-              slot.release();
-              streams.open.remove(id);
-              session.retire().run();
-              session.worker().disconnect();
-            }));
+    Runnable release =
+        () -> {
+          slot.release();
+          streams.open.remove(id);
+          session.retire().run();
+          session.worker().disconnect();
+        };
+    return CompletableFuture.completedFuture(EventStream.response(request, first, events, release));
   }
 
   static Session find(Request request, String id) {
