@@ -2,12 +2,20 @@ package io.kringle.node.spi;
 
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
+import io.kringle.KringleFuture;
+import io.kringle.MemberList;
+import io.kringle.common.Result;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Gives the Java API of a feature, such as the store, access to the node's shared facilities.
@@ -45,5 +53,24 @@ public record NodeContext(
    */
   public MemberSettings member() {
     return settings.get(MemberSettings.class);
+  }
+
+  /** Runs a task in a step of the node, whatever the call limit; see {@link CallQueue#cleanUp}. */
+  public void inStep(Consumer<ProtocolStack> task) {
+    var unused =
+        calls.cleanUp(
+            (stack, done) -> {
+              task.accept(stack);
+              done.accept(Result.ok(true));
+            });
+  }
+
+  /** Calls {@link ProtocolStack#listResources}. The result's callbacks run on the event loop. */
+  public KringleFuture<MemberList> listResources(
+      Role role, List<String> prefixes, Duration timeout) {
+    return calls
+        .<MemberList>ask(
+            Lane.LISTINGS, (stack, done) -> stack.listResources(role, prefixes, timeout, done))
+        .onLoop();
   }
 }
