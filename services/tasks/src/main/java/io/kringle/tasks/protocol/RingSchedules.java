@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Manages schedules, which enqueue recurring tasks: at most one per occurrence, and never early.
@@ -44,11 +44,10 @@ public record RingSchedules(PartitionClient requests, String queue) {
       return;
     }
     TaskMessage.NewTask task = Producer.task(body, options);
-    send(
-        new ScheduleMessage.PutSchedule(
-            queue, name, schedule.times(), schedule.missed(), schedule.overlaps(), task),
-        page -> status(page.schedules().get(0)),
-        done);
+    send(new ScheduleMessage.PutSchedule(
+            queue, name, schedule.times(), schedule.missed(), schedule.overlaps(), task))
+        .map(page -> status(page.schedules().get(0)))
+        .start(done);
   }
 
   private static Optional<Failure> check(Schedule schedule, TaskOptions options) {
@@ -58,9 +57,8 @@ public record RingSchedules(PartitionClient requests, String queue) {
         : Recurrence.parse(schedule.times()).fold(valid -> Optional.empty(), Optional::of);
   }
 
-  private <R extends Message, T> void send(
-      LeaderRequest<R> request, Function<R, T> value, Consumer<Result<T>> done) {
-    requests.request(queue, 0, request, result -> done.accept(result.map(value)));
+  private <R extends Message> Async<R> send(LeaderRequest<R> request) {
+    return requests.request(queue, 0, request);
   }
 
   private static ScheduleStatus status(ScheduleMessage.ScheduleInfo known) {
@@ -83,45 +81,37 @@ public record RingSchedules(PartitionClient requests, String queue) {
   }
 
   public void find(String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
-    send(
-        new ScheduleMessage.FindSchedule(queue, name),
-        page -> page.schedules().stream().findFirst().map(RingSchedules::status),
-        done);
+    send(new ScheduleMessage.FindSchedule(queue, name))
+        .map(page -> page.schedules().stream().findFirst().map(RingSchedules::status))
+        .start(done);
   }
 
   /** Lists the schedules of a queue, sorted by name. */
   public void list(Consumer<Result<List<ScheduleStatus>>> done) {
-    list(new ArrayList<>(), done);
+    listAfter(new ArrayList<>()).start(done);
   }
 
-  private void list(List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
+  private Async<List<ScheduleStatus>> listAfter(List<ScheduleStatus> listed) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
-    send(
-        new ScheduleMessage.ListSchedules(queue, after),
-        page -> page.schedules().stream().map(RingSchedules::status).toList(),
-        result -> {
-          if (result instanceof Result.Ok<List<ScheduleStatus>> ok && !ok.value().isEmpty()) {
-            listed.addAll(ok.value());
-            list(listed, done);
-          } else {
-            done.accept(result.map(last -> List.copyOf(listed)));
-          }
-        });
+    return send(new ScheduleMessage.ListSchedules(queue, after))
+        .then(
+            page -> {
+              page.schedules().forEach(each -> listed.add(status(each)));
+              return page.schedules().isEmpty() ? Async.of(List.copyOf(listed)) : listAfter(listed);
+            });
   }
 
   /** Pauses or resumes a schedule; false if it does not exist. */
   public void pause(String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    send(
-        new ScheduleMessage.UpdateSchedule(queue, name, false, pauses),
-        TaskMessage.Ack::isApplied,
-        done);
+    send(new ScheduleMessage.UpdateSchedule(queue, name, false, pauses))
+        .map(TaskMessage.Ack::isApplied)
+        .start(done);
   }
 
   /** Removes a schedule; false if it does not exist. */
   public void remove(String name, Consumer<Result<Boolean>> done) {
-    send(
-        new ScheduleMessage.UpdateSchedule(queue, name, true, false),
-        TaskMessage.Ack::isApplied,
-        done);
+    send(new ScheduleMessage.UpdateSchedule(queue, name, true, false))
+        .map(TaskMessage.Ack::isApplied)
+        .start(done);
   }
 }

@@ -11,6 +11,7 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -121,12 +122,11 @@ public final class Tasks implements Layer {
    * @param done true, also if the queue exists with this number; {@code REFUSED} if with another
    */
   public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
-    requests.request(
-        queue,
-        0,
-        new QueueMessage.CreateQueue(queue, partitions),
-        result ->
-            done.accept(result.then(layout -> created(queue, partitions, layout.partitions()))));
+    Async<Integer> actual =
+        requests
+            .request(queue, 0, new QueueMessage.CreateQueue(queue, partitions))
+            .map(QueueItem.Layout::partitions);
+    actual.start(result -> done.accept(result.then(count -> created(queue, partitions, count))));
   }
 
   private static Result<Boolean> created(String queue, int wanted, int actual) {
@@ -223,35 +223,31 @@ public final class Tasks implements Layer {
     if (first < 0) {
       requests.later(done, Result.failed(Failure.Kind.INVALID, "malformed task id: " + after));
     } else {
-      new TaskLister(requests, queue, kind, max, done).start(first, Partitions.localId(after));
+      new TaskLister(requests, queue, kind, max).from(first, Partitions.localId(after)).start(done);
     }
   }
 
   /** Cancels an open task and notifies its worker; true also if it was cancelled already. */
   public void cancel(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(
-        queue,
-        id,
-        task -> new TaskMessage.CancelOrRetry(queue, task, false),
-        Ack::isApplied,
-        false,
-        done);
+    change(queue, id, task -> new TaskMessage.CancelOrRetry(queue, task, false), done);
   }
 
   /** Enqueues a dead task again with fresh attempts; true also if the task is still open. */
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(
-        queue,
-        id,
-        task -> new TaskMessage.CancelOrRetry(queue, task, true),
-        Ack::isApplied,
-        false,
-        done);
+    change(queue, id, task -> new TaskMessage.CancelOrRetry(queue, task, true), done);
   }
 
   /** Removes a dead task; false if there is no dead task with this id. */
   public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(queue, id, task -> new TaskMessage.RemoveDead(queue, task), Ack::isApplied, false, done);
+    change(queue, id, task -> new TaskMessage.RemoveDead(queue, task), done);
+  }
+
+  private void change(
+      String queue,
+      String id,
+      Function<String, LeaderRequest<Ack>> request,
+      Consumer<Result<Boolean>> done) {
+    ask(queue, id, request, Ack::isApplied, false, done);
   }
 
   /**
@@ -276,19 +272,18 @@ public final class Tasks implements Layer {
     if (partition < 0) {
       requests.later(done, Result.ok(none));
     } else {
-      requests.request(
-          queue,
-          partition,
-          request.apply(Partitions.localId(id)),
-          result -> done.accept(result.map(value)));
+      requests
+          .request(queue, partition, request.apply(Partitions.localId(id)))
+          .map(value)
+          .start(done);
     }
   }
 
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
-    requests.requestAll(
-        queue,
-        new QueueMessage.CountTasks(queue),
-        result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
+    requests
+        .requestAll(queue, new QueueMessage.CountTasks(queue))
+        .map(counts -> QueueStats.sum(queue, counts))
+        .start(done);
   }
 
   /** Pauses or resumes a queue; true once all partitions have committed the change. */
@@ -311,7 +306,7 @@ public final class Tasks implements Layer {
   }
 
   private void updateAll(String queue, LeaderRequest<Ack> request, Consumer<Result<Boolean>> done) {
-    requests.requestAll(queue, request, result -> done.accept(result.map(acks -> true)));
+    requests.requestAll(queue, request).map(acks -> true).start(done);
   }
 
   public RingSchedules schedules(String queue) {

@@ -70,12 +70,8 @@ record LiveQueue<T>(
         () -> {
           Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
           Objects.requireNonNull(options, "the options are null");
-          checkName("queue", name);
-          return calls.ask(
-              "enqueue",
-              ENQUEUES,
-              ApiFailures::of,
-              (stack, done) -> stack.layer(Tasks.class).enqueue(name, body, options, done));
+          return ask(
+              "enqueue", ENQUEUES, (tasks, done) -> tasks.enqueue(name, body, options, done));
         });
   }
 
@@ -97,12 +93,7 @@ record LiveQueue<T>(
         requests.stream()
             .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
             .toList();
-    checkName("queue", name);
-    return calls.ask(
-        "enqueue",
-        ENQUEUES,
-        ApiFailures::of,
-        (stack, done) -> stack.layer(Tasks.class).enqueueAll(name, encoded, done));
+    return ask("enqueue", ENQUEUES, (tasks, done) -> tasks.enqueueAll(name, encoded, done));
   }
 
   private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
@@ -236,15 +227,17 @@ record LiveQueue<T>(
 
   /** Runs an operation in a step of the node, unless the name of this queue is invalid. */
   <R> KringleFuture<R> ask(BiConsumer<Tasks, Consumer<Result<R>>> operation) {
-    return calls.validating(
-        () -> {
-          checkName("queue", name);
-          return calls.ask(
-              "queue_manage",
-              MANAGEMENT,
-              ApiFailures::of,
-              (stack, done) -> operation.accept(stack.layer(Tasks.class), done));
-        });
+    return calls.validating(() -> ask("queue_manage", MANAGEMENT, operation));
+  }
+
+  private <R> KringleFuture<R> ask(
+      String timer, Lane lane, BiConsumer<Tasks, Consumer<Result<R>>> operation) {
+    checkName("queue", name);
+    return calls.ask(
+        timer,
+        lane,
+        ApiFailures::of,
+        (stack, done) -> operation.accept(stack.layer(Tasks.class), done));
   }
 
   static void checkName(String of, String name) {

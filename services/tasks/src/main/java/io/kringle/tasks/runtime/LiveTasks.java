@@ -11,7 +11,6 @@ import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.admission.Lane;
 import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
@@ -59,13 +58,7 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListin
 
   @Override
   public KringleFuture<List<QueueStatus>> queues(List<String> prefixes) {
-    return context
-        .calls()
-        .<MemberList>ask(
-            Lane.LISTINGS,
-            (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
-        .onLoop()
-        .thenCompose(this::statuses);
+    return context.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT).thenCompose(this::statuses);
   }
 
   private CompletionStage<List<QueueStatus>> statuses(MemberList ring) {

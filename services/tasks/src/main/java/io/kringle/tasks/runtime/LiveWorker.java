@@ -1,6 +1,5 @@
 package io.kringle.tasks.runtime;
 
-import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
@@ -9,13 +8,11 @@ import io.kringle.ResourceRequest;
 import io.kringle.RetryAfterException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.common.Result;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.tasks.TaskPerformer;
 import java.time.Duration;
 import java.util.List;
@@ -35,9 +32,8 @@ import org.slf4j.Logger;
 final class LiveWorker implements Registration {
   private static final Logger LOG = Logs.get(LiveWorker.class);
 
+  private final NodeContext node;
   private final CallQueue calls;
-  private final KringleClock clock;
-  private final PayloadTypes types;
   private final String queue;
   private final int concurrency;
   private final TaskAdmission resources;
@@ -69,13 +65,12 @@ final class LiveWorker implements Registration {
       WorkerRuntime.Source source,
       WorkerRuntime.Handler handler,
       Consumer<LiveWorker> over) {
+    this.node = context;
     this.calls = context.calls();
-    this.clock = context.loopClock();
     this.source = source;
-    this.types = context.payloadTypes();
     this.queue = queue;
     this.concurrency = concurrency;
-    this.resources = new TaskAdmission(context.admission(), clock, queue, needs);
+    this.resources = new TaskAdmission(context, queue, needs);
     this.handler = handler;
     String name = "queue '" + queue + "'";
     this.threads = context.handlers().concurrent(name, concurrency);
@@ -87,17 +82,16 @@ final class LiveWorker implements Registration {
   /** Starts polling for tasks, also after a restart of the node. */
   void open() {
     if (!isClosed) {
-      var unused = calls.cleanUp((stack, done) -> done.accept(Result.ok(open(stack))));
+      node.inStep(this::open);
     }
   }
 
-  private boolean open(ProtocolStack stack) {
+  private void open(ProtocolStack stack) {
     Registration work = source.open(stack, concurrency, new Performer(stack));
     if (isClosed) {
       work.close();
     }
     current = work;
-    return true;
   }
 
   /** Interrupts the handlers: the node instance that would take their results is gone. */
@@ -234,7 +228,7 @@ final class LiveWorker implements Registration {
 
     Attempt(TaskPerformer.Run run) {
       this.run = run;
-      this.context = new LiveTaskContext(run, clock);
+      this.context = new LiveTaskContext(run, node.loopClock());
     }
 
     /** Runs the attempt on this thread, and completes with its outcome. */
@@ -326,7 +320,7 @@ final class LiveWorker implements Registration {
 
   /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
   private TaskPerformer.Outcome done(Optional<?> result) {
-    Optional<Bytes> bytes = result.map(types::writeForDisplay).map(Bytes::of);
+    Optional<Bytes> bytes = result.map(node.payloadTypes()::writeForDisplay).map(Bytes::of);
     Optional<Bytes> kept = bytes.filter(all -> all.size() <= KringleQueue.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(

@@ -2,6 +2,7 @@ package io.kringle.tasks.runtime;
 
 import io.kringle.KringleClock;
 import io.kringle.ResourceRequest;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.admission.AdmissionController;
 import java.time.Duration;
 import java.util.List;
@@ -35,13 +36,9 @@ final class TaskAdmission {
   /** Completes, on any thread, when the queue should retry. */
   private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
-  TaskAdmission(
-      AdmissionController admission,
-      KringleClock clock,
-      String queue,
-      List<ResourceRequest> needs) {
-    this.admission = admission;
-    this.clock = clock;
+  TaskAdmission(NodeContext context, String queue, List<ResourceRequest> needs) {
+    this.admission = context.admission();
+    this.clock = context.loopClock();
     this.name = "queue '" + queue + "'";
     this.needs = needs;
   }

@@ -5,6 +5,7 @@ import io.kringle.common.Result;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.QueueMessage;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -42,7 +43,7 @@ public final class BulkCall {
   }
 
   public void start() {
-    requests.layout(queue, result -> result.proceed(done, this::start));
+    requests.layout(queue).start(result -> result.proceed(done, this::start));
   }
 
   private void start(QueueItem.Layout layout) {
@@ -52,18 +53,15 @@ public final class BulkCall {
   }
 
   private void poll() {
-    requests.request(queue, partition, new QueueMessage.GetJob(queue), this::onResponse);
+    requests.request(queue, partition, new QueueMessage.GetJob(queue)).start(this::onResponse);
   }
 
   private void onResponse(Result<QueueMessage.JobStatus> result) {
-    if (result instanceof Result.Ok<QueueMessage.JobStatus> ok) {
-      proceed(ok.value());
-    } else if (result instanceof Result.Failed<QueueMessage.JobStatus> failed) {
-      if (failed.failure().kind() == Failure.Kind.PERMISSION_DENIED) {
-        done.accept(Result.failed(failed.failure()));
-      } else {
-        fail(failed.failure().message());
-      }
+    Optional<Failure> denial = result.denial();
+    if (denial.isPresent()) {
+      done.accept(Result.failed(denial.get()));
+    } else {
+      result.ifOkOrElse(this::proceed, failure -> fail(failure.message()));
     }
   }
 
@@ -84,7 +82,7 @@ public final class BulkCall {
     } else {
       mayHaveEffect = true;
       QueueMessage.StartJob start = new QueueMessage.StartJob(queue, job.number(), id, action);
-      requests.request(queue, partition, start, this::onResponse);
+      requests.request(queue, partition, start).start(this::onResponse);
     }
   }
 

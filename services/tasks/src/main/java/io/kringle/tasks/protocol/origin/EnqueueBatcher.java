@@ -72,7 +72,7 @@ final class EnqueueBatcher {
         new TaskMessage.Enqueue(
             queue, producer.generation(), tasks.stream().map(Pending::task).toList());
 
-    requests.request(queue, partition, request, result -> onResponse(tasks, result));
+    requests.request(queue, partition, request).start(result -> onResponse(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */

@@ -89,7 +89,7 @@ final class QueueProducer {
         && !isRefreshing
         && partitions.stream().allMatch(EnqueueBatcher::isEmpty)) {
       isRefreshing = true;
-      requests.layout(queue, result -> refreshed(result.then(this::newer)));
+      requests.layout(queue).start(result -> refreshed(result.then(this::newer)));
     }
   }
 

@@ -267,8 +267,8 @@ final class CompletionBatch {
 
   /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */
   Optional<Failure> propose() {
-    outcomes.evict(draft, newOutcomes.size(), now, partition.config);
-    dead.evict(draft, newDead.size(), now, partition.config);
+    outcomes.evict(draft, newOutcomes.size(), now);
+    dead.evict(draft, newDead.size(), now);
     Optional<Failure> refusal = draft.isEmpty() ? Optional.empty() : partition.change(draft, open);
     if (refusal.isEmpty()) {
       endedAttempts.forEach(partition::ended);

@@ -36,7 +36,7 @@ final class DeletionJob implements BulkJobs.Batches {
   private String lastFailure = "";
   private boolean hasAsked;
 
-  /** Whether another number has responded since the last batch. */
+  /** Whether another partition has responded since the last batch. */
   private boolean hasHeard;
 
   DeletionJob(PartitionState partition) {

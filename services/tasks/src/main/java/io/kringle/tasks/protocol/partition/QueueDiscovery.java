@@ -9,24 +9,11 @@ import java.util.Optional;
  * Finds the tenants that have stored tasks in a queue partition, for its {@link FairQueue}, by
  * skipping from the first task of one to the next. It pauses at each task that is on disk, because
  * the first tasks of all tenants need not fit in the cache together.
+ *
+ * @param onResumed runs when a discovery that had paused is complete
  */
-final class QueueDiscovery {
-  private final CollectionView items;
-  private final FairQueue fairQueue;
-  private final ItemLoader loader;
-  private final Runnable onResumed;
-
-  /**
-   * Creates a discovery that has not begun.
-   *
-   * @param onResumed runs when a discovery that had paused is complete
-   */
-  QueueDiscovery(CollectionView items, FairQueue fairQueue, ItemLoader loader, Runnable onResumed) {
-    this.items = items;
-    this.fairQueue = fairQueue;
-    this.loader = loader;
-    this.onResumed = onResumed;
-  }
+record QueueDiscovery(
+    CollectionView items, FairQueue fairQueue, ItemLoader loader, Runnable onResumed) {
 
   /** Rebuilds the fair queue, within this call unless a task is on disk. */
   void begin() {

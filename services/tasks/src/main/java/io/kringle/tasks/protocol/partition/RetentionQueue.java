@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toCollection;
 
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.ServiceContext;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayDeque;
@@ -29,6 +28,7 @@ final class RetentionQueue {
   private final Supplier<Stream<Entry>> stored;
   private final Runnable dryRun;
   private final ItemLoader loader;
+  private final TasksConfig config;
 
   /** The oldest of the stored entries, or all of them, oldest first. */
   private Deque<Entry> entries = new ArrayDeque<>();
@@ -53,9 +53,10 @@ final class RetentionQueue {
 
   /** Loads all items with a key prefix; {@code entry} receives each with its task's id. */
   <T extends TaskItem> RetentionQueue(
-      ServiceContext context, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
-    CollectionView items = context.items();
-    loader = context.newLoader();
+      PartitionState partition, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
+    CollectionView items = partition.items;
+    config = partition.config;
+    loader = partition.context.newLoader();
     stored =
         () ->
             items
@@ -66,7 +67,7 @@ final class RetentionQueue {
   }
 
   /** Makes the dry run of {@link #evict}. */
-  void prefetch(int added, TasksConfig config) {
+  void prefetch(int added) {
     if (lacksEntries(size + added - config.maxRetained())) {
       dryRun.run();
     }
@@ -122,7 +123,7 @@ final class RetentionQueue {
    * that are on disk despite {@link #prefetch}, because an earlier batch of the same step has used
    * up those in memory, are left to a later batch.
    */
-  void evict(CollectionView.WriteBatch draft, int added, long now, TasksConfig config) {
+  void evict(CollectionView.WriteBatch draft, int added, long now) {
     int excess = size + added - config.maxRetained();
     if (lacksEntries(excess) && loader.isLoaded(dryRun, () -> {})) {
       load();

@@ -29,16 +29,13 @@ final class TaskCompleter {
     this.loader = partition.context.newLoader();
     this.outcomes =
         new RetentionQueue(
-            partition.context,
+            partition,
             TaskItem.TaskOutcome.class,
             PartitionKeys.OUTCOME,
             RetentionQueue.Entry::ofOutcome);
     this.dead =
         new RetentionQueue(
-            partition.context,
-            TaskItem.DeadMarker.class,
-            PartitionKeys.DEAD,
-            RetentionQueue.Entry::ofDead);
+            partition, TaskItem.DeadMarker.class, PartitionKeys.DEAD, RetentionQueue.Entry::ofDead);
   }
 
   CompletionBatch newBatch() {
@@ -80,8 +77,8 @@ final class TaskCompleter {
 
   /** Makes the dry run of the evictions of a batch that ends some tasks. */
   void prefetchRetention(int added) {
-    outcomes.prefetch(added, partition.config);
-    dead.prefetch(added, partition.config);
+    outcomes.prefetch(added);
+    dead.prefetch(added);
   }
 
   /** Records a worker's results. After a rejection, the worker reports all of them again. */

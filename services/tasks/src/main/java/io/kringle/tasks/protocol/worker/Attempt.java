@@ -1,15 +1,16 @@
 package io.kringle.tasks.protocol.worker;
 
+import io.kringle.TaskOptions;
 import io.kringle.common.Timer;
 import io.kringle.ring.World;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /**
  * One run of a task on this node. It may wait for capacity; its timeout starts with its handler.
@@ -23,13 +24,13 @@ final class Attempt {
   private static final Duration MAX_DISCONNECTED = Duration.ofSeconds(30);
 
   final TaskPerformer.Run run;
-  private final World world;
+  private final String localId;
+  private final PartitionPoller poller;
   private final QueueWorker work;
-  private final Supplier<Duration> sinceContact;
-  private final BiConsumer<Outcome, Long> ended;
+  private final World world;
   private State state = State.WAITING;
   private long begunAt;
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
 
   private enum State {
     WAITING,
@@ -37,24 +38,22 @@ final class Attempt {
     OVER
   }
 
-  /**
-   * Creates a waiting attempt.
-   *
-   * @param sinceContact gives the time since the leader last responded
-   * @param ended receives the outcome and the run time in microseconds, unless the attempt is
-   *     revoked
-   */
-  Attempt(
-      World world,
-      QueueWorker work,
-      TaskPerformer.Run run,
-      Supplier<Duration> sinceContact,
-      BiConsumer<Outcome, Long> ended) {
-    this.world = world;
-    this.work = work;
-    this.run = run;
-    this.sinceContact = sinceContact;
-    this.ended = ended;
+  Attempt(PartitionPoller poller, TaskMessage.Assignment task) {
+    this.poller = poller;
+    work = poller.work;
+    world = work.node.world();
+    localId = task.id();
+    long timeout = Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_DURATION.toMillis());
+    run =
+        new TaskPerformer.Run(
+            work.queue,
+            Partitions.externalId(poller.partition, task.id()),
+            task.token(),
+            task.body(),
+            task.attempt(),
+            task.attempts(),
+            task.at(),
+            Duration.ofMillis(timeout));
   }
 
   /** Returns the task to the queue without using up an attempt. */
@@ -76,7 +75,7 @@ final class Attempt {
     Duration left =
         timeout.minus(sinceHeartbeat.or(() -> work.performer.sinceStart(run)).orElse(timeout));
     Duration leftDisconnected =
-        Collections.max(List.of(timeout, MAX_DISCONNECTED)).minus(sinceContact.get());
+        Collections.max(List.of(timeout, MAX_DISCONNECTED)).minus(poller.sinceContact());
     if (left.compareTo(Duration.ZERO) <= 0) {
       abort(
           "the attempt timed out after "
@@ -100,8 +99,25 @@ final class Attempt {
     if (state != State.OVER) {
       long micros = state == State.RUNNING ? (world.clock() - begunAt) / 1_000 : 0;
       leave();
-      ended.accept(outcome, micros);
+      poller.ended(outcome, resultOf(outcome, micros));
     }
+  }
+
+  private TaskMessage.AttemptResult resultOf(Outcome outcome, long micros) {
+    Optional<Outcome.Failed> failure =
+        outcome instanceof Outcome.Failed failed ? Optional.of(failed) : Optional.empty();
+    return new TaskMessage.AttemptResult(
+        localId,
+        run.token(),
+        failure.map(Outcome.Failed::reason),
+        outcome instanceof Outcome.Done done ? done.result() : Optional.empty(),
+        outcome instanceof Outcome.Returned,
+        micros,
+        failure.filter(Outcome.Failed::isFinal).isPresent(),
+        failure
+            .flatMap(Outcome.Failed::retryAfter)
+            .map(delay -> delay.plusNanos(999_999).toMillis()),
+        failure.filter(Outcome.Failed::isLost).isPresent());
   }
 
   /** Ends the attempt without an outcome, because it has lost its task. */

@@ -1,6 +1,5 @@
 package io.kringle.tasks.protocol.worker;
 
-import io.kringle.TaskOptions;
 import io.kringle.common.Alarm;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Polls one partition of a queue for tasks to run, and reports their results. One poll and one
@@ -34,10 +32,9 @@ final class PartitionPoller {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
   private final ServiceHost node;
-  private final QueueWorker work;
+  final QueueWorker work;
   final int partition;
   private final Id collection;
-  private final long session;
   private final Map<Long, Attempt> held = new LinkedHashMap<>();
   private List<TaskMessage.AttemptResult> finished = new ArrayList<>();
 
@@ -63,14 +60,13 @@ final class PartitionPoller {
   private int running;
 
   private final Alarm report;
-  private Timer again = () -> {};
+  private Timer again = Timer.NONE;
 
-  PartitionPoller(ServiceHost node, QueueWorker work, int partition, long session) {
-    this.node = node;
+  PartitionPoller(QueueWorker work, int partition) {
+    this.node = work.node;
     this.work = work;
     this.partition = partition;
     this.collection = Partitions.collection(work.queue, partition);
-    this.session = session;
     this.report = new Alarm(node.world(), this::report);
   }
 
@@ -126,7 +122,7 @@ final class PartitionPoller {
             work.queue,
             node.ring().self().id(),
             node.identities().own(),
-            session,
+            work.session,
             slots,
             waits,
             List.copyOf(held.keySet()));
@@ -183,24 +179,7 @@ final class PartitionPoller {
     if (held.containsKey(task.token())) {
       return;
     }
-    TaskPerformer.Run run =
-        new TaskPerformer.Run(
-            work.queue,
-            Partitions.externalId(partition, task.id()),
-            task.token(),
-            task.body(),
-            task.attempt(),
-            task.attempts(),
-            task.at(),
-            Duration.ofMillis(
-                Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_DURATION.toMillis())));
-    Attempt attempt =
-        new Attempt(
-            node.world(),
-            work,
-            run,
-            this::sinceContact,
-            (outcome, micros) -> ended(task, outcome, micros));
+    Attempt attempt = new Attempt(this, task);
     held.put(task.token(), attempt);
     running++;
     if (returning > 0) {
@@ -210,14 +189,16 @@ final class PartitionPoller {
     }
   }
 
-  private Duration sinceContact() {
+  /** Returns the time since the leader last responded. */
+  Duration sinceContact() {
     return Duration.ofNanos(node.world().now() - lastContact);
   }
 
-  private void ended(TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
+  /** Reports the result of an attempt that was not revoked. */
+  void ended(TaskPerformer.Outcome outcome, TaskMessage.AttemptResult result) {
     work.counts.add(outcome);
-    returning += outcome instanceof TaskPerformer.Outcome.Returned ? 1 : 0;
-    finished.add(finished(task, outcome, micros));
+    returning += result.isReturned() ? 1 : 0;
+    finished.add(result);
     running--;
     // The report waits briefly while other attempts run, so that results are batched.
     report.within(running > 0 ? RESULT_BATCH_DELAY : Duration.ZERO);
@@ -226,26 +207,6 @@ final class PartitionPoller {
   private void report() {
     finish();
     work.poll();
-  }
-
-  private static TaskMessage.AttemptResult finished(
-      TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
-    Optional<TaskPerformer.Outcome.Failed> failure =
-        outcome instanceof TaskPerformer.Outcome.Failed failed
-            ? Optional.of(failed)
-            : Optional.empty();
-    return new TaskMessage.AttemptResult(
-        task.id(),
-        task.token(),
-        failure.map(TaskPerformer.Outcome.Failed::reason),
-        outcome instanceof TaskPerformer.Outcome.Done done ? done.result() : Optional.empty(),
-        outcome instanceof TaskPerformer.Outcome.Returned,
-        micros,
-        failure.filter(TaskPerformer.Outcome.Failed::isFinal).isPresent(),
-        failure
-            .flatMap(TaskPerformer.Outcome.Failed::retryAfter)
-            .map(delay -> delay.plusNanos(999_999).toMillis()),
-        failure.filter(TaskPerformer.Outcome.Failed::isLost).isPresent());
   }
 
   private void finish() {

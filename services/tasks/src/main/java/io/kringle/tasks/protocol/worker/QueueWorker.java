@@ -29,17 +29,17 @@ public final class QueueWorker {
 
   final String queue;
   final TaskPerformer performer;
-  private final ServiceHost node;
+  final ServiceHost node;
   final ServiceClient client;
   private final int concurrency;
-  private final long session;
+  final long session;
   final AttemptCounts counts;
 
   /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
   private final List<PartitionPoller> pollers = new ArrayList<>();
 
   private final Deque<Attempt> waiting = new ArrayDeque<>();
-  private Timer waitTimeout = () -> {};
+  private Timer waitTimeout = Timer.NONE;
   private int partitions;
   private int running;
   private long requests;
@@ -68,11 +68,11 @@ public final class QueueWorker {
     poll();
   }
 
-  /** Sets the number of partitions, which the first partition queries with each response. */
+  /** Sets the number of partitions, which the first partition reports with each response. */
   void partitions(int count) {
     partitions = count;
     while (pollers.size() < count) {
-      pollers.add(new PartitionPoller(node, this, pollers.size(), session));
+      pollers.add(new PartitionPoller(this, pollers.size()));
     }
   }
 
