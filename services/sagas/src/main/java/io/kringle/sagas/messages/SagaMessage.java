@@ -28,12 +28,22 @@ public sealed interface SagaMessage extends Message {
     }
   }
 
+  /** A request that names its saga by id. */
+  interface ById {
+    String id();
+  }
+
+  /** A request that names its saga by the ticket of an action. */
+  interface ByTicket {
+    Ticket ticket();
+  }
+
   /** The stored input of a saga, or the stored result of a step. */
   record SagaPayload(Bytes bytes) implements SagaMessage {}
 
   /** Starts a saga; {@code plan} is empty if the sender does not define it. */
   record StartSaga(String name, String id, long token, Bytes input, List<PlannedStep> plan)
-      implements SagaMessage, LeaderRequest<SagaAck>, ChargedRequest {
+      implements SagaMessage, ById, LeaderRequest<SagaAck>, ChargedRequest {
     public StartSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
@@ -49,14 +59,15 @@ public sealed interface SagaMessage extends Message {
 
   /** Supplies the steps of a saga that was started without them. */
   record SupplyPlan(Ticket ticket, List<PlannedStep> plan)
-      implements SagaMessage, LeaderRequest<SagaAck> {
+      implements SagaMessage, ByTicket, LeaderRequest<SagaAck> {
     public SupplyPlan {
       plan = SagaLimits.checkPlan(plan);
     }
   }
 
   /** Asks whether a task may run an attempt. The response has the saga only if it may. */
-  record BeginAction(Ticket ticket, String task) implements SagaMessage, LeaderRequest<SagaPage> {
+  record BeginAction(Ticket ticket, String task)
+      implements SagaMessage, ByTicket, LeaderRequest<SagaPage> {
     public BeginAction {
       SagaLimits.checkName("task", task);
     }
@@ -64,7 +75,7 @@ public sealed interface SagaMessage extends Message {
 
   /** Reports that a step or compensation has succeeded. */
   record ActionSucceeded(Ticket ticket, Optional<Bytes> result)
-      implements SagaMessage, LeaderRequest<SagaAck> {
+      implements SagaMessage, ByTicket, LeaderRequest<SagaAck> {
     public ActionSucceeded {
       Ranges.atMost(
           "the size of a result", KringleSagas.MAX_RESULT_BYTES, result.map(Bytes::size).orElse(0));
@@ -72,17 +83,19 @@ public sealed interface SagaMessage extends Message {
   }
 
   /** Reports that a step or compensation has failed for good. */
-  record ActionFailed(Ticket ticket, String reason) implements SagaMessage, LeaderRequest<SagaAck> {
+  record ActionFailed(Ticket ticket, String reason)
+      implements SagaMessage, ByTicket, LeaderRequest<SagaAck> {
     public ActionFailed {
       reason = SagaLimits.truncate(reason);
     }
   }
 
   /** Retries or skips the compensation of a stuck saga, if the saga still has this ticket. */
-  record ResolveSaga(Ticket ticket, boolean skips) implements SagaMessage, LeaderRequest<SagaAck> {}
+  record ResolveSaga(Ticket ticket, boolean skips)
+      implements SagaMessage, ByTicket, LeaderRequest<SagaAck> {}
 
   /** Requests one saga. */
-  record FindSaga(String name, String id) implements SagaMessage, LeaderRequest<SagaPage> {
+  record FindSaga(String name, String id) implements SagaMessage, ById, LeaderRequest<SagaPage> {
     public FindSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
@@ -90,7 +103,7 @@ public sealed interface SagaMessage extends Message {
   }
 
   /** Requests one saga as soon as it is not active. */
-  record AwaitSaga(String name, String id) implements SagaMessage, LeaderRequest<SagaPage> {
+  record AwaitSaga(String name, String id) implements SagaMessage, ById, LeaderRequest<SagaPage> {
     public AwaitSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);

@@ -1,6 +1,7 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.DurationText;
+import io.kringle.SagaStatus;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -8,6 +9,7 @@ import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.World;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaPage;
+import io.kringle.sagas.messages.SagaMessage.SagaView;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -17,7 +19,7 @@ import java.util.function.Consumer;
  * <p>Invariant: a caller that has left or expired holds no place. Its last poll cannot be recalled,
  * so polls have a limit of their own.
  */
-final class OutcomeWaits {
+public final class OutcomeWaits {
   /** Leaves most of this node's operations, and of a leader's request slots, to other calls. */
   private static final int MAX_POLLS = 16_384;
 
@@ -48,14 +50,16 @@ final class OutcomeWaits {
    * @param onWait runs when the read has ended and the wait begins
    * @return ends the wait at once
    */
-  Runnable start(
+  public Runnable start(
       SagaMessage.AwaitSaga saga,
       Duration timeout,
       Duration left,
       int maxWaits,
       Runnable onWait,
-      Consumer<Result<SagaPage>> done) {
-    Wait wait = new Wait(saga, timeout, left, done);
+      Consumer<Result<SagaStatus>> done) {
+    Wait wait =
+        new Wait(
+            saga, timeout, left, result -> done.accept(result.then(page -> status(saga, page))));
     client.call(
         SagaClient.collection(saga.name()),
         new SagaMessage.FindSaga(saga.name(), saga.id()),
@@ -71,6 +75,16 @@ final class OutcomeWaits {
           }
         });
     return () -> wait.caller.accept(Result.failed(CANCELLED));
+  }
+
+  private static Result<SagaStatus> status(SagaMessage.AwaitSaga saga, SagaPage page) {
+    if (page.sagas().isEmpty()) {
+      return Result.failed(
+          Failure.Kind.REFUSED,
+          "there is no saga '" + saga.name() + "' with id '" + saga.id() + "'");
+    }
+    SagaView view = page.sagas().get(0);
+    return Result.ok(SagaClient.status(view, view.saga().progress().error()));
   }
 
   private static boolean isOutcome(SagaPage page) {

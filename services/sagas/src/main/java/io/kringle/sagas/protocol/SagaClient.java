@@ -6,7 +6,6 @@ import io.kringle.SagaStatus;
 import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
@@ -17,7 +16,6 @@ import io.kringle.ring.World;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaAck;
-import io.kringle.sagas.messages.SagaMessage.SagaPage;
 import io.kringle.sagas.messages.SagaMessage.SagaView;
 import io.kringle.sagas.messages.SagaRecord;
 import io.kringle.tasks.messages.TaskMessage;
@@ -36,21 +34,9 @@ import java.util.stream.IntStream;
  * the saga. The caller has validated the arguments; {@link KringleSaga} specifies the results. Each
  * callback runs once, in a later step.
  */
-public final class SagaClient {
+public record SagaClient(World world, ServiceClient client, Tasks tasks) {
   /** Sagas, one collection per name. */
   public static final CollectionKind KIND = new CollectionKind(10);
-
-  private final World world;
-  private final ServiceClient client;
-  private final Tasks tasks;
-  private final OutcomeWaits waits;
-
-  SagaClient(World world, ServiceClient client, Tasks tasks) {
-    this.world = world;
-    this.client = client;
-    this.tasks = tasks;
-    this.waits = new OutcomeWaits(world, client);
-  }
 
   static Id collection(String name) {
     return KIND.collection("saga/" + name);
@@ -136,34 +122,6 @@ public final class SagaClient {
         : reason + " (" + task.attempt() + " of " + task.maxAttempts() + " attempts started)";
   }
 
-  /**
-   * Waits for a saga to become inactive; see {@link OutcomeWaits#start}.
-   *
-   * @return ends the wait at once
-   */
-  public Runnable outcome(
-      SagaMessage.AwaitSaga saga,
-      Duration timeout,
-      Duration left,
-      int maxWaits,
-      Runnable onWait,
-      Consumer<Result<SagaStatus>> done) {
-    return waits.start(
-        saga,
-        timeout,
-        left,
-        maxWaits,
-        onWait,
-        result -> done.accept(result.then(page -> outcome(saga.name(), saga.id(), page))));
-  }
-
-  private static Result<SagaStatus> outcome(String name, String id, SagaPage page) {
-    return page.sagas().isEmpty()
-        ? Result.failed(
-            Failure.Kind.REFUSED, "there is no saga '" + name + "' with id '" + id + "'")
-        : Result.ok(status(page.sagas().get(0), page.sagas().get(0).saga().progress().error()));
-  }
-
   public void list(SagaMessage.ListSagas request, Consumer<Result<List<SagaStatus>>> done) {
     request(
         request.name(),
@@ -202,7 +160,7 @@ public final class SagaClient {
         view -> change(name, new SagaMessage.ResolveSaga(view.saga().ticket(), skips), done));
   }
 
-  private static SagaStatus status(SagaView view, String reason) {
+  static SagaStatus status(SagaView view, String reason) {
     SagaRecord saga = view.saga();
     List<SagaStatus.Step> steps =
         IntStream.range(0, saga.plan().size())

@@ -194,8 +194,7 @@ final class SagaLeader implements ServiceState {
 
   private void supervise(SagaRecord saga, Duration delay) {
     TaskSupervisor supervisor =
-        new TaskSupervisor(
-            context, tasks, saga, table.items.bytesOf(saga), reason -> taskFailed(saga, reason));
+        new TaskSupervisor(context, tasks, saga, reason -> taskFailed(saga, reason));
     supervisorBytes += supervisor.heapBytes;
     supervisors.put(saga.id(), supervisor);
     table.items.whenCommitted(() -> supervisor.start(delay));
@@ -305,24 +304,10 @@ final class SagaLeader implements ServiceState {
 
   /** Returns the id of the one saga that a request concerns. */
   private static Optional<String> sagaOf(LeaderRequest<?> request) {
-    if (request instanceof SagaMessage.StartSaga start) {
-      return Optional.of(start.id());
-    } else if (request instanceof SagaMessage.FindSaga find) {
-      return Optional.of(find.id());
-    } else if (request instanceof SagaMessage.AwaitSaga await) {
-      return Optional.of(await.id());
-    } else if (request instanceof SagaMessage.SupplyPlan supply) {
-      return Optional.of(supply.ticket().id());
-    } else if (request instanceof SagaMessage.BeginAction begin) {
-      return Optional.of(begin.ticket().id());
-    } else if (request instanceof SagaMessage.ActionSucceeded success) {
-      return Optional.of(success.ticket().id());
-    } else if (request instanceof SagaMessage.ActionFailed failure) {
-      return Optional.of(failure.ticket().id());
-    } else if (request instanceof SagaMessage.ResolveSaga resolve) {
-      return Optional.of(resolve.ticket().id());
+    if (request instanceof SagaMessage.ByTicket action) {
+      return Optional.of(action.ticket().id());
     }
-    return Optional.empty();
+    return request instanceof SagaMessage.ById saga ? Optional.of(saga.id()) : Optional.empty();
   }
 
   @Override

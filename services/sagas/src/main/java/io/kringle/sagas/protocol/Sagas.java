@@ -53,6 +53,7 @@ public final class Sagas implements Layer {
   private final ServiceHost node;
   private final Tasks tasks;
   private final SagaClient client;
+  private final OutcomeWaits waits;
   private final ReplicatedService<SagaLeader> leaders;
   private final Map<SagaState, Long> finished = new EnumMap<>(SagaState.class);
 
@@ -83,6 +84,7 @@ public final class Sagas implements Layer {
             .describedAs(Sagas::describe)
             .start(node);
     this.client = new SagaClient(node.world(), leaders.client(), tasks);
+    this.waits = new OutcomeWaits(node.world(), leaders.client());
   }
 
   private static String describe(StoredItems stored) {
@@ -97,6 +99,10 @@ public final class Sagas implements Layer {
 
   public SagaClient client() {
     return client;
+  }
+
+  public OutcomeWaits waits() {
+    return waits;
   }
 
   /** Supplies the plan to the sagas of a name that are started without one. */

@@ -42,17 +42,12 @@ final class TaskSupervisor {
   private final Consumer<String> failed;
   private final long since;
   private String task;
-  private Timer timer = () -> {};
+  private Timer timer = Timer.NONE;
   private boolean isStopped;
 
   /** Creates a supervisor; {@code failed} receives the reason, repeatedly until {@link #stop}. */
-  TaskSupervisor(
-      ServiceContext context,
-      Tasks tasks,
-      SagaRecord saga,
-      long sagaBytes,
-      Consumer<String> failed) {
-    this.heapBytes = OWN_BYTES + sagaBytes;
+  TaskSupervisor(ServiceContext context, Tasks tasks, SagaRecord saga, Consumer<String> failed) {
+    this.heapBytes = OWN_BYTES + context.items().bytesOf(saga);
     this.context = context;
     this.tasks = tasks;
     this.saga = saga;

@@ -19,6 +19,7 @@ import io.kringle.replication.service.ServiceClient;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.protocol.OutcomeWaits;
 import io.kringle.sagas.protocol.SagaClient;
 import io.kringle.sagas.protocol.Sagas;
 import java.time.Duration;
@@ -135,11 +136,10 @@ record LiveSaga<T>(
         calls.ask(
             Lane.of("saga_outcome", timeout),
             (stack, done) -> {
-              SagaClient client = stack.layer(Sagas.class).client();
+              OutcomeWaits waits = stack.layer(Sagas.class).waits();
               Duration left = calls.timeLeft(begun, timeout);
               Runnable cancel =
-                  client.outcome(
-                      saga, timeout, left, maxWaits, () -> CallWindows.leave(done), done);
+                  waits.start(saga, timeout, left, maxWaits, () -> CallWindows.leave(done), done);
               var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
             });
     calls.whenCancelled(outcome, () -> cancelled.complete(null));

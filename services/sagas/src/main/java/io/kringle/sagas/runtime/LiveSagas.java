@@ -9,7 +9,6 @@ import io.kringle.SagaDefinition;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.admission.Lane;
 import io.kringle.sagas.SagaListing;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.protocol.Sagas;
@@ -60,13 +59,7 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
 
   @Override
   public KringleFuture<List<String>> names(List<String> prefixes) {
-    return context
-        .calls()
-        .<MemberList>ask(
-            Lane.LISTINGS,
-            (stack, done) -> stack.listResources(Role.READ, prefixes, LIST_TIMEOUT, done))
-        .onLoop()
-        .thenApply(LiveSagas::names);
+    return context.listResources(Role.READ, prefixes, LIST_TIMEOUT).thenApply(LiveSagas::names);
   }
 
   private static List<String> names(MemberList ring) {
