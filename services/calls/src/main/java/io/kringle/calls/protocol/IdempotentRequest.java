@@ -35,7 +35,7 @@ final class IdempotentRequest {
   private final Consumer<Consumer<Result<ServiceResponse>>> handler;
   private final Consumer<Result<ServiceResponse>> done;
   private long until;
-  private Timer heartbeatTimer = () -> {};
+  private Timer heartbeatTimer = Timer.NONE;
   private boolean isHandled;
 
   IdempotentRequest(

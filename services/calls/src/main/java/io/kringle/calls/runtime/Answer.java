@@ -74,14 +74,10 @@ final class Answer {
   /** Sends the response. Called once, in a step of the node. */
   void give(Result<ServiceResponse> result) {
     release();
-    if (result instanceof Result.Ok<ServiceResponse> ok) {
-      responder.reply(ok.value());
-    } else if (result instanceof Result.Failed<ServiceResponse> failed) {
-      if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
-        responder.reply(refusal);
-      } else {
-        responder.fail(failed.failure());
-      }
+    if (refusal != null && result.hasFailed(Failure.Kind.OVERLOADED)) {
+      responder.reply(refusal);
+    } else {
+      responder.complete(result);
     }
   }
 }

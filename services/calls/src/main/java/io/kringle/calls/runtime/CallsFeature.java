@@ -1,6 +1,5 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.KringleClock;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
@@ -59,22 +58,12 @@ public final class CallsFeature implements Feature {
 
   @Override
   public FeatureRuntime runtime(NodeContext context) {
-    KringleClock clock = context.loopClock();
     CallsConfig limits = context.settings().get(CallsConfig.class);
-    ServiceDispatcher dispatcher =
-        new ServiceDispatcher(
-            context.calls(),
-            limits,
-            context.admission(),
-            clock::nanos,
-            new HandlerResults(context.meters(), context.payloadTypes()),
-            context.memberOnly());
-    ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new LiveServices(
         context.calls(),
-        dispatcher,
+        new ServiceDispatcher(context, limits),
         context.handlers(),
-        outgoing,
+        new ServiceCalls(context.loopClock()::nanos, context.meters()),
         new OutgoingRequests(
             context.calls(),
             Math.min(limits.requestBytes(), HeapShares.SERVICE_CALLS.bytes()),

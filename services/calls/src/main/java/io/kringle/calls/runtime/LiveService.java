@@ -7,13 +7,16 @@ import io.kringle.KringleService;
 import io.kringle.Names;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
+import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -93,13 +96,16 @@ record LiveService<Q, A>(
 
   @Override
   public KringleFuture<A> call(String key, Q request, CallOptions how) {
-    return services
-        .calls()
-        .validating(
-            () -> {
-              byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
-              Names.checkEncodable("the key", Arguments.key(key));
-              return services.call(key, name, bytes, how, answers);
-            });
+    return services.calls().validating(() -> send(key, request, how));
+  }
+
+  private KringleFuture<A> send(String key, Q request, CallOptions how) {
+    byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
+    Names.checkEncodable("the key", Arguments.key(key));
+    OutgoingCall.Target target =
+        new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), name, false);
+    OutgoingCall.Options sending =
+        new OutgoingCall.Options(how.timeout(), how.idempotencyKey(), how.priority());
+    return new OutgoingCall<>(services, target, Bytes.of(bytes), sending, answers).start();
   }
 }

@@ -1,6 +1,5 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.CallOptions;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
@@ -13,7 +12,6 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -107,19 +105,5 @@ record LiveServices(
               new OutgoingCall.Options(Arguments.timeout(timeout), Optional.empty(), 1);
           return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();
         });
-  }
-
-  /**
-   * Sends a request to the owner of a key.
-   *
-   * @param answer the type of the response
-   */
-  <A> KringleFuture<A> call(
-      String key, String service, byte[] request, CallOptions how, PayloadType<A> answer) {
-    OutgoingCall.Target target =
-        new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), service, false);
-    OutgoingCall.Options options =
-        new OutgoingCall.Options(how.timeout(), how.idempotencyKey(), how.priority());
-    return new OutgoingCall<>(this, target, Bytes.of(request), options, answer).start();
   }
 }

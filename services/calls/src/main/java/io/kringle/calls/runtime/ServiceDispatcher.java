@@ -12,6 +12,7 @@ import io.kringle.common.io.Logs;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MemberOnly;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.InFlightRequests;
@@ -98,22 +99,14 @@ final class ServiceDispatcher {
       long deadline,
       Answer answer) {}
 
-  ServiceDispatcher(
-      CallQueue calls,
-      CallsConfig limits,
-      AdmissionController admission,
-      LongSupplier nanos,
-      HandlerResults results,
-      MemberOnly memberOnly) {
-    this.memberOnly = memberOnly;
-    this.calls = calls;
-    this.share =
-        new FairShare(
-            limits.requests(),
-            Math.min(limits.requestBytes(), HeapShares.SERVICE_REQUESTS.bytes()));
-    this.admission = admission;
-    this.nanos = nanos;
-    this.results = results;
+  ServiceDispatcher(NodeContext context, CallsConfig limits) {
+    calls = context.calls();
+    memberOnly = context.memberOnly();
+    long maxBytes = Math.min(limits.requestBytes(), HeapShares.SERVICE_REQUESTS.bytes());
+    share = new FairShare(limits.requests(), maxBytes);
+    admission = context.admission();
+    nanos = context.loopClock()::nanos;
+    results = new HandlerResults(context.meters(), context.payloadTypes());
   }
 
   /** Adds a service, or returns false if its name is taken. */
@@ -170,7 +163,7 @@ final class ServiceDispatcher {
     if (answer != null) {
       answer.cancel();
     }
-    responder.fail(Failure.of(Failure.Kind.INVALID, "a cancellation has no response"));
+    responder.fail(Failure.Kind.INVALID, "a cancellation has no response");
   }
 
   private void serve(
@@ -180,25 +173,23 @@ final class ServiceDispatcher {
       Responder responder) {
     Service service = services.get(request.service());
     if (request.isForMember() && !delivery.key().equals(stack.ring().self().id())) {
-      responder.fail(Failure.of(Failure.Kind.NOT_FOUND, "another node owns the member's id"));
+      responder.fail(Failure.Kind.NOT_FOUND, "another node owns the member's id");
     } else if (inFlight.isStopping()) {
       responder.reply(stopping(stack, delivery.key()));
     } else if (service == null) {
       responder.fail(
-          Failure.of(
-              Failure.Kind.NO_SERVICE,
-              "node "
-                  + stack.ring().self()
-                  + " has no service '"
-                  + request.service()
-                  + "'; register it on every member"));
+          Failure.Kind.NO_SERVICE,
+          "node "
+              + stack.ring().self()
+              + " has no service '"
+              + request.service()
+              + "'; register it on every member");
     } else if (request.once() && !service.options().remembers()) {
       responder.fail(
-          Failure.of(
-              Failure.Kind.INVALID,
-              "service '"
-                  + request.service()
-                  + "' is not deduplicated, so it accepts no idempotency key"));
+          Failure.Kind.INVALID,
+          "service '"
+              + request.service()
+              + "' is not deduplicated, so it accepts no idempotency key");
     } else if (!service.options().needs().isEmpty() && !isAddressee(stack, request)) {
       responder.reply(new CallMessage.Misdirected(stack.ring().self(), bootId));
     } else if (inFlight.tryBegin()) {
@@ -250,12 +241,8 @@ final class ServiceDispatcher {
       }
     } else {
       responder.fail(
-          Failure.of(
-              Failure.Kind.OVERLOADED,
-              "node "
-                  + stack.ring().self()
-                  + " is overloaded: "
-                  + share.describe(request.service())));
+          Failure.Kind.OVERLOADED,
+          "node " + stack.ring().self() + " is overloaded: " + share.describe(request.service()));
       inFlight.end();
     }
   }

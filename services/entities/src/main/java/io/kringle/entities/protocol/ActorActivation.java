@@ -51,16 +51,10 @@ final class ActorActivation extends Activation {
     }
   }
 
-  ActorActivation(
-      ActivationTable table,
-      EntityId entity,
-      Id position,
-      HostedType.Actors type,
-      Scheduler scheduler,
-      Consumer<Runnable> inStep) {
-    super(table, entity, position);
-    this.inStep = inStep;
-    this.scheduler = scheduler;
+  ActorActivation(HostContext host, EntityId entity, Id position, HostedType.Actors type) {
+    super(host.table(), entity, position);
+    inStep = host.inStep();
+    scheduler = host.world();
     answeredAt = scheduler.now();
     CallWatch watch = type.watch();
     limit =

@@ -136,8 +136,7 @@ final class EntityHost {
   private Activation start(EntityId entity, Id position, HostedType type) {
     Activation activation =
         type instanceof HostedType.Actors actors
-            ? new ActorActivation(
-                table, entity, position, actors, context.world(), context.inStep())
+            ? new ActorActivation(context, entity, position, actors)
             : new DurableActivation(context, entity, position, (HostedType.Durable) type);
     table.add(activation);
     registry.activated(entity.type());

@@ -20,16 +20,10 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 
 /** Sends the requests of operators to the owners of entities. Each callback runs exactly once. */
-public final class MaintenanceClient {
+public record MaintenanceClient(Routing routing) {
   /** Outlasts a read and a write of the owner. */
   private static final AskOptions OPTIONS =
       AskOptions.within(EntityRecords.MAX_TIMEOUT.multipliedBy(3));
-
-  private final Routing routing;
-
-  MaintenanceClient(Routing routing) {
-    this.routing = routing;
-  }
 
   public void inspect(Inspect request, Consumer<Result<EntityBacklog>> done) {
     ask(

@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.DurationText;
+import io.kringle.common.BackOff;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -22,7 +23,6 @@ import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -276,7 +276,7 @@ final class SendQueue {
   private void backOff() {
     isPaused = true;
     client.world.after(pause, () -> resume(client.owners.find(position)));
-    pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
+    pause = BackOff.grow(pause, 2, MAX_PAUSE);
   }
 
   private void resume(Optional<Peer> owner) {

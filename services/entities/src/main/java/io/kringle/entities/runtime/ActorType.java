@@ -20,6 +20,7 @@ import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.QueuedCommand;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -57,13 +58,9 @@ final class ActorType<C, R, M> implements HostedType.Actors {
   private final LongSupplier clock;
   private final Consumer<Throwable> log;
 
-  ActorType(
-      ActorEntity<C, R, M> definition,
-      PayloadTypes types,
-      LongSupplier clock,
-      Consumer<Throwable> log) {
-    this.types = types;
-    this.clock = clock;
+  ActorType(ActorEntity<C, R, M> definition, NodeContext node, Consumer<Throwable> log) {
+    this.types = node.payloadTypes();
+    this.clock = node.calls()::nanos;
     this.definition = definition;
     this.system = definition.system();
     this.log = log;

@@ -14,6 +14,7 @@ import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.HostedType.Send;
 import io.kringle.entities.protocol.HostedType.TimerChange;
 import io.kringle.entities.protocol.HostedType.Transition;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
@@ -44,14 +45,13 @@ final class DurableType<S, C, R> implements HostedType.Durable {
 
   DurableType(
       DurableEntity<S, C, R> definition,
-      PayloadTypes types,
+      NodeContext node,
       Executor executor,
-      LongSupplier clock,
       Consumer<Throwable> log) {
     this.handler = definition.handler();
-    this.types = types;
+    this.types = node.payloadTypes();
     this.executor = executor;
-    this.clock = clock;
+    this.clock = node.calls()::nanos;
     this.log = log;
     states = types.of(definition.stateClass());
     commands = types.of(definition.type().commands());

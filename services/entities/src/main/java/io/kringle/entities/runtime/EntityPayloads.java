@@ -43,7 +43,7 @@ final class EntityPayloads {
   /** Describes an exception of an entity's code, or of the serialization of its result. */
   static Failure failure(Throwable thrown) {
     return thrown instanceof TooLargeException large
-        ? Failure.of(Failure.Kind.TOO_LARGE, large.reason)
+        ? Failure.of(Failure.Kind.TOO_LARGE, String.valueOf(large.getMessage()))
         : Failure.of(Failure.Kind.REFUSED, "the entity failed: " + ApiFailures.reason(thrown));
   }
 
@@ -66,15 +66,8 @@ final class EntityPayloads {
 
   /** Signals that a value exceeds {@link EntityType#MAX_VALUE_BYTES}. */
   static final class TooLargeException extends RuntimeException {
-    final String reason;
-
     TooLargeException(String name, int bytes) {
-      this(name + " has " + bytes + " bytes; the maximum is " + EntityType.MAX_VALUE_BYTES);
-    }
-
-    private TooLargeException(String reason) {
-      super(reason);
-      this.reason = reason;
+      super(name + " has " + bytes + " bytes; the maximum is " + EntityType.MAX_VALUE_BYTES);
     }
   }
 }

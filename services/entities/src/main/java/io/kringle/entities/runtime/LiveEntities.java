@@ -33,7 +33,6 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadType;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
@@ -119,14 +118,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
     }
     return () -> {
       if (types.remove(name, added)) {
-        var unused =
-            context
-                .calls()
-                .cleanUp(
-                    (stack, done) -> {
-                      stack.layer(EntitiesLayer.class).passivate(name);
-                      done.accept(Result.ok(name));
-                    });
+        context.inStep(stack -> stack.layer(EntitiesLayer.class).passivate(name));
       }
     };
   }
@@ -138,13 +130,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
 
   @Override
   public KringleFuture<List<EntityTypeStatus>> list(List<String> prefixes) {
-    return context
-        .calls()
-        .<MemberList>ask(
-            Lane.LISTINGS,
-            (stack, done) -> stack.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT, done))
-        .onLoop()
-        .thenApply(LiveEntities::sum);
+    return context.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT).thenApply(LiveEntities::sum);
   }
 
   private static List<EntityTypeStatus> sum(MemberList ring) {
@@ -208,11 +194,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
     if (definition instanceof DurableEntity<?, ?, ?> durable) {
       int concurrency = Math.max(MIN_CONCURRENCY, context.handlers().defaultConcurrency());
       return new DurableType<>(
-          durable,
-          context.payloadTypes(),
-          context.handlers().concurrent(handler, concurrency),
-          context.calls()::nanos,
-          log);
+          durable, context, context.handlers().concurrent(handler, concurrency), log);
     }
     if (!(definition instanceof ActorEntity<?, ?, ?> actors)) {
       throw new IllegalArgumentException(handler + " must be a DurableEntity or an ActorEntity");
@@ -223,7 +205,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
               + handler
               + "; use a DurableEntity, or real nodes");
     }
-    return new ActorType<>(actors, context.payloadTypes(), context.calls()::nanos, log);
+    return new ActorType<>(actors, context, log);
   }
 
   @Override
