@@ -71,24 +71,20 @@ public final class CachesLayer implements Layer {
   public void clear(String cache, Consumer<Result<Long>> done) {
     Callbacks.<Integer, Result<Long>>gather(
         IntStream.range(0, CONCURRENCY).boxed().toList(),
-        (first, counted) -> clear(new CacheMessage.Clear(cache, ""), first, 0, counted),
+        (first, counted) -> clear(cache, first, "", 0).start(counted),
         counts -> done.accept(Result.all(counts).map(all -> all.stream().reduce(0L, Long::sum))));
   }
 
-  private void clear(CacheMessage.Clear page, int shard, long count, Consumer<Result<Long>> done) {
+  private Async<Long> clear(String cache, int shard, String after, long count) {
     if (shard >= CacheKey.SHARDS) {
-      done.accept(Result.ok(count));
-      return;
+      return Async.of(count);
     }
-    Consumer<CacheMessage.Removed> next =
-        removed ->
-            clear(
-                new CacheMessage.Clear(page.cache(), removed.last().orElse("")),
-                removed.last().isPresent() ? shard : shard + CONCURRENCY,
-                count + removed.count(),
-                done);
-    client.call(
-        CacheLayout.SHARDS.collection(shard), page, TIMEOUT, result -> result.proceed(done, next));
+    return ask(shard, new CacheMessage.Clear(cache, after))
+        .then(
+            removed -> {
+              int next = removed.last().isPresent() ? shard : shard + CONCURRENCY;
+              return clear(cache, next, removed.last().orElse(""), count + removed.count());
+            });
   }
 
   /** Asks the leader of each arc that has a shard, in several sectors of the ring at once. */
@@ -98,13 +94,13 @@ public final class CachesLayer implements Layer {
         .walkAll(
             host.ring().leafSet(),
             CONCURRENCY,
-            (first, last) -> describe(first, query).map(arc -> listing.add(first, arc)))
+            (first, last) -> ask(first, query).map(arc -> listing.add(first, arc)))
         .map(requests -> listing.caches())
         .start(done);
   }
 
-  private Async<CacheMessage.Description> describe(int shard, CacheMessage.Describe query) {
-    return done -> client.call(CacheLayout.SHARDS.collection(shard), query, TIMEOUT, done);
+  private <R extends Message> Async<R> ask(int shard, LeaderRequest<R> request) {
+    return done -> client.call(CacheLayout.SHARDS.collection(shard), request, TIMEOUT, done);
   }
 
   @Override

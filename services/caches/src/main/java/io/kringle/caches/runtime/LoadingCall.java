@@ -89,21 +89,11 @@ final class LoadingCall<T> {
   }
 
   KringleFuture<T> start() {
+    // A loader must not wait behind calls that wait for its thread.
+    Lane lane = outer.isEmpty() ? new Lane("cache_load", key, null, false) : Lane.NONE;
     return cache
         .calls
-        .<Loads.Loaded>ask(
-            // A loader must not wait behind calls that wait for its thread.
-            outer.isEmpty() ? new Lane("cache_load", key, null, false) : Lane.NONE,
-            (stack, done) ->
-                stack
-                    .layer(CachesLayer.class)
-                    .loads()
-                    .get(
-                        key,
-                        cache.retention,
-                        cache.options.loadTimeout(),
-                        new Submitter(stack, done),
-                        done))
+        .<Loads.Loaded>ask(lane, this::join)
         .onLoop()
         .whenComplete(this::onEnd)
         .onLoop()
@@ -112,6 +102,11 @@ final class LoadingCall<T> {
                 cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
         .onLoop()
         .thenCompose(this::convert);
+  }
+
+  private void join(ProtocolStack stack, Consumer<Result<Loads.Loaded>> done) {
+    Loads loads = stack.layer(CachesLayer.class).loads();
+    loads.get(key, cache.retention, cache.options.loadTimeout(), new Submitter(stack, done), done);
   }
 
   private void onEnd(Loads.@Nullable Loaded result, @Nullable Throwable thrown) {

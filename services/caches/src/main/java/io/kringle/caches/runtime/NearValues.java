@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +86,8 @@ final class NearValues<T> {
 
     /** Keeps the response, and returns its value. */
     Optional<T> complete(Optional<Value> found, Function<Value, Optional<T>> decoder) {
-      Optional<Copy<T>> same = known.filter(copy -> found.filter(isOf(copy)).isPresent());
+      Optional<Copy<T>> same =
+          known.filter(copy -> found.isPresent() && found.get().stamp() == copy.stamp());
       Optional<T> value = same.map(Copy::value).or(() -> found.flatMap(decoder));
       if (value.isEmpty()) {
         copies.invalidate(key);
@@ -106,10 +106,6 @@ final class NearValues<T> {
               began + Math.min(maxStalenessNanos, lifetime),
               writesBefore));
       return value;
-    }
-
-    private Predicate<Value> isOf(Copy<T> copy) {
-      return value -> value.stamp() == copy.stamp();
     }
   }
 }

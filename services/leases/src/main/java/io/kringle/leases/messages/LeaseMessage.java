@@ -212,7 +212,7 @@ public sealed interface LeaseMessage extends Message {
       LeaseFields.nameOrEmpty("cursor", after);
       int max = kind == Kind.SINGLETON ? KringleSingletons.MAX_PAGE : KringleLeases.MAX_PAGE;
       Ranges.within("limit", limit, 1, max);
-      Ranges.within("shard", lastShard, 0, LeaseFields.SHARDS - 1);
+      LeaseFields.shard(lastShard);
     }
 
     /** Creates a request for the addressed shard alone. */
@@ -229,7 +229,7 @@ public sealed interface LeaseMessage extends Message {
   record NamePage(List<Listed> rows, int lastShard) implements LeaseMessage {
     public NamePage {
       rows = Ranges.atMost("rows", KringleLeases.MAX_PAGE, rows);
-      Ranges.within("shard", lastShard, 0, LeaseFields.SHARDS - 1);
+      LeaseFields.shard(lastShard);
     }
   }
 

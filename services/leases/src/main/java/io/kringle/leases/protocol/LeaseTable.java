@@ -194,7 +194,6 @@ final class LeaseTable {
   private void rollBack() {
     undo.keySet().forEach(this::unindex);
     undo.values().forEach(before -> before.ifPresent(this::index));
-    undo.clear();
   }
 
   /** Runs an action once everything proposed so far is committed; never if the term ends first. */

@@ -1,5 +1,6 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.BackOff;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -101,8 +102,7 @@ public final class SingletonCandidate {
   public void backOff() {
     boolean isRepeated = world.now() - lastFailure < MAX_BACKOFF.multipliedBy(2).toNanos();
     Duration delay = isRepeated ? backoff : MIN_BACKOFF;
-    backoff =
-        delay.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? delay.multipliedBy(2) : MAX_BACKOFF;
+    backoff = BackOff.grow(delay, 2, MAX_BACKOFF);
     lastFailure = world.now();
     isBackingOff = true;
     backoffTimer.cancel();

@@ -5,7 +5,6 @@ import io.kringle.common.Result;
 import io.kringle.leases.protocol.LeaseClient;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.LocalLease;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.RingListener;
@@ -40,7 +39,6 @@ final class HeldLeases {
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
 
   private final NodeContext context;
-  private final Handlers handlers;
 
   /** In the order in which they were granted, which keeps simulations reproducible. */
   private final Set<LiveLease> held = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -56,8 +54,7 @@ final class HeldLeases {
   /** The client of the latest instance of the node. Event loop only. */
   private Optional<LeaseClient> client = Optional.empty();
 
-  HeldLeases(NodeContext context, Handlers handlers) {
-    this.handlers = handlers;
+  HeldLeases(NodeContext context) {
     this.context = context;
   }
 
@@ -160,7 +157,7 @@ final class HeldLeases {
   private CompletableFuture<Void> offLoop(CompletableFuture<Void> work) {
     return work.isDone()
         ? work
-        : work.thenRunAsync(() -> {}, rest -> handlers.run("the stop of the node", rest));
+        : work.thenRunAsync(() -> {}, rest -> context.handlers().run("the stop of the node", rest));
   }
 
   private static CompletableFuture<Void> all(

@@ -20,7 +20,6 @@ import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.LocalLease;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -49,15 +48,15 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   private static final String HANDLER = "a callback for the loss of a lease";
 
+  private final NodeContext context;
   private final CallQueue calls;
-  private final Handlers handlers;
   private final LiveSingletons singletons;
   private final HeldLeases held;
 
   LiveLeases(NodeContext context) {
+    this.context = context;
     calls = context.calls();
-    handlers = context.handlers();
-    held = new HeldLeases(context, handlers);
+    held = new HeldLeases(context);
     singletons = new LiveSingletons(context, this);
   }
 
@@ -155,12 +154,14 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
               undo.set(current -> layer(current).client().release(local, ignored -> {}));
             });
     Runnable giveUp =
-        () -> inStep(stack -> Objects.requireNonNull(undo.getAndSet(again -> {})).accept(stack));
+        () ->
+            context.inStep(
+                stack -> Objects.requireNonNull(undo.getAndSet(again -> {})).accept(stack));
     return calls.own(future, unwanted -> giveUp.run(), giveUp);
   }
 
   private Lease hold(ProtocolStack stack, LocalLease local) {
-    return held.hold(stack, local, action -> handlers.run(HANDLER, action));
+    return held.hold(stack, local, action -> context.handlers().run(HANDLER, action));
   }
 
   HeldLeases held() {
@@ -347,7 +348,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public void restarted() {
-    inStep(held::resume);
+    context.inStep(held::resume);
     singletons.restarted();
   }
 
@@ -359,23 +360,13 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   /** Ends the waits, which could keep handlers from finishing, and tells the holders to stop. */
   @Override
   public CompletionStage<Void> drain() {
-    inStep(stack -> layer(stack).client().drain());
+    context.inStep(stack -> layer(stack).client().drain());
     return CompletableFuture.allOf(singletons.drain(), held.giveNotice());
   }
 
   @Override
   public CompletionStage<Void> reclaim() {
     return held.end();
-  }
-
-  /** Runs housekeeping on the event loop, even if the application has reached the call limit. */
-  private void inStep(Consumer<ProtocolStack> task) {
-    var unused =
-        calls.cleanUp(
-            (stack, done) -> {
-              task.accept(stack);
-              done.accept(Result.ok(true));
-            });
   }
 
   private static LeasesLayer layer(ProtocolStack stack) {

@@ -189,13 +189,9 @@ final class LiveSingletons implements KringleSingletons {
       lease.keepUntil(instance.closed());
       instances.add(instance);
       starts.incrementAndGet();
-      lease.onExpiring(
-          spec.ttl().dividedBy(3),
-          () -> {
-            var unused = instance.stop(false);
-          });
+      lease.onExpiring(spec.ttl().dividedBy(3), () -> instance.stop(false));
       if (isClosed) {
-        var unused = instance.stop(false);
+        instance.stop(false);
       }
       instance.start(factory);
     }
@@ -239,8 +235,10 @@ final class LiveSingletons implements KringleSingletons {
     CompletableFuture<Void> close() {
       isClosed = true;
       tell(SingletonCandidate::stop);
+      List<SingletonInstance> running = List.copyOf(instances);
+      running.forEach(each -> each.stop(false));
       return CompletableFuture.allOf(
-              instances.stream().map(each -> each.stop(false)).toArray(CompletableFuture<?>[]::new))
+              running.stream().map(SingletonInstance::closed).toArray(CompletableFuture<?>[]::new))
           .thenRun(() -> offers.remove(this));
     }
   }

@@ -49,13 +49,12 @@ final class SingletonInstance implements SingletonSlot {
     return call(() -> Objects.requireNonNull(factory.start(this), "the factory returned null"));
   }
 
-  /** Closes the instance as soon as its factory has returned, and completes after the release. */
-  CompletableFuture<Void> stop(boolean hasFailed) {
+  /** Closes the instance as soon as its factory has returned. */
+  void stop(boolean hasFailed) {
     if (!isStopping.getAndSet(true)) {
       owner.stopping(hasFailed);
       var unused = started.thenAccept(job -> handlers.run(description, () -> close(job)));
     }
-    return closed;
   }
 
   private void close(AutoCloseable job) {
@@ -76,11 +75,12 @@ final class SingletonInstance implements SingletonSlot {
       return code.call();
     } catch (Throwable thrown) {
       handlers.failed(description, thrown);
-      var unused = stop(true);
+      stop(true);
       return () -> {};
     }
   }
 
+  /** Completes after the release of the lease. */
   CompletableFuture<Void> closed() {
     return closed;
   }
@@ -109,7 +109,7 @@ final class SingletonInstance implements SingletonSlot {
     Objects.requireNonNull(cause, "the cause is null");
     if (!isStopping()) {
       handlers.failed(description, cause);
-      var unused = stop(true);
+      stop(true);
     }
   }
 }
