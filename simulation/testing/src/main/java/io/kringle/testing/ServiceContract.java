@@ -209,7 +209,7 @@ public abstract class ServiceContract<R extends Message> {
   }
 
   private void setSpace(SpaceLevel level) {
-    liveNodes().forEach(node -> ring.member(node).directory().records().spaceLevel(level));
+    liveNodes().forEach(node -> RingInspector.disk(ring, node).spaceLevel(level));
     ring.run(Duration.ofSeconds(5));
   }
 

@@ -54,7 +54,7 @@ final class SimulatedHandlers implements Handlers {
 
   /** Returns the executor of clock tasks, which continue while the node stops. */
   Executor clockTasks() {
-    return through(new HandlerQueue(1, () -> true), "a task scheduled on KringleClock");
+    return new HandlerQueue("a task scheduled on KringleClock", 1, () -> true);
   }
 
   /** Returns the threads of callbacks, for which a stopping node does not wait. */
@@ -79,22 +79,18 @@ final class SimulatedHandlers implements Handlers {
 
   @Override
   public Executor inOrder(String handler) {
-    return through(new HandlerQueue(1, () -> !stopping), handler);
+    return new HandlerQueue(handler, 1, () -> !stopping);
   }
 
   @Override
   public Executor concurrent(String handler, int limit) {
-    return through(new HandlerQueue(limit, () -> !interrupted), handler);
+    return new HandlerQueue(handler, limit, () -> !interrupted);
   }
 
   /** Returns the limit of JDK 17, so that a run is the same on every JDK. */
   @Override
   public int defaultConcurrency() {
     return config.handlers().threads();
-  }
-
-  private Executor through(HandlerQueue lane, String handler) {
-    return call -> lane.add(done -> start(handler, call, done));
   }
 
   @Override
@@ -175,40 +171,36 @@ final class SimulatedHandlers implements Handlers {
     }
   }
 
-  /** A call that runs its argument when it has ended. */
-  @FunctionalInterface
-  private interface Job {
-    void start(Runnable done);
-  }
-
   /** A queue of calls, of which at most {@code width} run at a time. */
-  private static final class HandlerQueue {
+  private final class HandlerQueue implements Executor {
+    private final String handler;
     private final int width;
     private final BooleanSupplier isOpen;
-    private final Queue<Job> waiting = new ArrayDeque<>();
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    HandlerQueue(int width, BooleanSupplier isOpen) {
+    HandlerQueue(String handler, int width, BooleanSupplier isOpen) {
+      this.handler = handler;
       this.width = width;
       this.isOpen = isOpen;
     }
 
-    void add(Job job) {
-      waiting.add(job);
+    @Override
+    public void execute(Runnable call) {
+      waiting.add(call);
       startNext();
     }
 
     private void startNext() {
       if (running < width && !waiting.isEmpty() && isOpen.getAsBoolean()) {
         running++;
-        waiting
-            .remove()
-            .start(
-                () -> {
-                  running--;
-                  startNext();
-                });
+        start(handler, waiting.remove(), this::callEnded);
       }
+    }
+
+    private void callEnded() {
+      running--;
+      startNext();
     }
   }
 

@@ -13,7 +13,6 @@ import io.kringle.testkit.Simulation;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -32,16 +31,18 @@ final class SimulatedHost {
   private static final Map<Map<String, Object>, NodeConfig> CONFIGS =
       Collections.synchronizedMap(new BoundedMap<>(MAX_CONFIGS));
 
-  private final KryoCodec codec = new KryoCodec(SCHEMA);
+  final KryoCodec codec = new KryoCodec(SCHEMA);
   private final Map<String, Object> settings;
 
-  private final BiConsumer<NodeConfig, Kringle> beforeJoin;
-  private final PayloadTypes payloadTypes;
-  private final Simulation simulation;
-  private final Lockstep lockstep;
-  private final StackFilter filter;
+  final BiConsumer<NodeConfig, Kringle> beforeJoin;
+  final PayloadTypes payloadTypes;
+  final Simulation simulation;
+  final Lockstep lockstep;
+  final StackFilter filter;
   private final boolean hasLogs;
-  private final Set<Endpoint> addresses = new HashSet<>();
+
+  /** The addresses at which nodes have started. */
+  final Set<Endpoint> addresses = new HashSet<>();
 
   /** Creates a host without nodes. Settings for addresses and HTTP are ignored. */
   SimulatedHost(
@@ -68,10 +69,6 @@ final class SimulatedHost {
     return codec.decode(codec.buffer(), 0, length);
   }
 
-  public Simulation simulation() {
-    return simulation;
-  }
-
   /** Returns the configuration of a node whose own settings override those of all nodes. */
   NodeConfig config(Map<String, ?> own) {
     Map<String, Object> merged = new LinkedHashMap<>(settings);
@@ -81,35 +78,6 @@ final class SimulatedHost {
 
   NodeLog newLog() {
     return new NodeLog(simulation::now, hasLogs);
-  }
-
-  Lockstep lockstep() {
-    return lockstep;
-  }
-
-  /**
-   * Starts a node. It joins the ring in its directory, or else that of its seeds, or else creates
-   * one.
-   */
-  public SimulatedInstance start(
-      NodeConfig config,
-      Endpoint at,
-      SimulatedDirectory directory,
-      List<Endpoint> seeds,
-      NodeLog log) {
-    addresses.add(at);
-    return new SimulatedInstance(
-        simulation,
-        lockstep,
-        codec,
-        config,
-        at,
-        directory,
-        seeds,
-        log,
-        payloadTypes,
-        node -> beforeJoin.accept(config, node),
-        filter);
   }
 
   /** Returns the seed and the state of the run, for assertion messages. */

@@ -12,7 +12,6 @@ import io.kringle.node.files.Identity;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.Step;
-import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.protocol.NoStorage;
 import io.kringle.ring.Codec;
@@ -55,32 +54,33 @@ final class SimulatedInstance {
 
   private record Parts(SimulatedNode node, World world, ArcStorage records, NodeStack stack) {}
 
+  /**
+   * Starts a node. It joins the ring in its directory, or else that of its seeds, or else creates
+   * one.
+   */
   SimulatedInstance(
-      Simulation simulation,
-      Lockstep lockstep,
-      Codec codec,
+      SimulatedHost host,
       NodeConfig config,
       Endpoint at,
       SimulatedDirectory directory,
       List<Endpoint> seeds,
-      NodeLog log,
-      PayloadTypes payloadTypes,
-      Consumer<Kringle> beforeJoin,
-      StackFilter filter) {
-    this.filter = filter;
-    this.simulation = simulation;
-    this.lockstep = lockstep;
+      NodeLog log) {
+    host.addresses.add(at);
+    this.filter = host.filter;
+    this.simulation = host.simulation;
+    this.lockstep = host.lockstep;
     this.config = config;
     this.directory = directory;
-    this.codec = codec;
+    this.codec = host.codec;
     this.at = at;
     this.log = log;
     this.seeds = List.copyOf(filter.seeds(seeds));
     parts = boot();
     process = new HandlerOwner(parts.node(), parts.world());
     handlers = new SimulatedHandlers(process, config, lockstep, log.isEnabled());
-    kringle = new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), payloadTypes);
-    entered = kringle.begin(beforeJoin);
+    kringle =
+        new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), host.payloadTypes);
+    entered = kringle.begin(node -> host.beforeJoin.accept(config, node));
   }
 
   private Parts boot() {
@@ -162,11 +162,6 @@ final class SimulatedInstance {
     return parts.stack().ring();
   }
 
-  /** Throws an {@link IllegalStateException} if an invariant of any layer is broken. */
-  public void checkInvariants() {
-    parts.stack().checkInvariants();
-  }
-
   ArcStorage records() {
     return parts.records();
   }
@@ -203,15 +198,6 @@ final class SimulatedInstance {
     new RingEntry(
             config, seeds, directory.memory(), config.persistsRecords(), !directory.wasInRing())
         .enter(parts.stack(), UnaryOperator.identity(), done);
-  }
-
-  void entered() {
-    directory.joinedRing();
-  }
-
-  /** Deletes the directory: the node starts as a new member next. */
-  void leftForGood() {
-    directory.lose();
   }
 
   /** Stops the node, and notifies its application. */

@@ -5,7 +5,10 @@ import io.kringle.KringleFuture;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
 import io.kringle.ring.RingView;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,7 +26,7 @@ final class SimulatedMember<S> {
   private SimulatedInstance instance;
   private KringleFuture<S> service;
 
-  /** Creates and starts the node. */
+  /** Starts the node. */
   SimulatedMember(
       int number,
       NodeConfig config,
@@ -37,7 +40,7 @@ final class SimulatedMember<S> {
     this.directory = directory;
     log = host.newLog();
     log.add("**", at, "starts");
-    instance = host.start(config, at, directory, seeds, log);
+    instance = new SimulatedInstance(host, config, at, directory, seeds, log);
     service = instance.whenJoined(application);
   }
 
@@ -46,7 +49,7 @@ final class SimulatedMember<S> {
     if (!isClient() && !config.persistsRecords()) {
       directory.lose();
     }
-    instance = host.start(config, at, directory, seeds, log);
+    instance = new SimulatedInstance(host, config, at, directory, seeds, log);
     service = instance.whenJoined(application);
   }
 
@@ -123,7 +126,28 @@ final class SimulatedMember<S> {
 
   void checkInvariants() {
     if (instance.isUp()) {
-      instance.checkInvariants();
+      instance.stack().checkInvariants();
     }
+  }
+
+  /** Returns whether each running member is in the ring, and knows both of its neighbours. */
+  static <S> boolean formOneRing(Collection<SimulatedMember<S>> members) {
+    List<SimulatedMember<S>> circle =
+        members.stream()
+            .filter(member -> member.isUp() && !member.isClient())
+            .sorted(Comparator.comparing(SimulatedMember::id))
+            .toList();
+    for (int i = 0; i < circle.size(); i++) {
+      SimulatedMember<S> before = circle.get(Math.floorMod(i - 1, circle.size()));
+      SimulatedMember<S> after = circle.get((i + 1) % circle.size());
+      LeafSet leaves = circle.get(i).ring().leafSet();
+      boolean knows =
+          leaves.predecessor().equals(before.ring().self())
+              && leaves.successor().equals(after.ring().self());
+      if (!knows || !circle.get(i).isActive()) {
+        return false;
+      }
+    }
+    return true;
   }
 }

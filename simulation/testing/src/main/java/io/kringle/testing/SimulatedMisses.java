@@ -16,7 +16,7 @@ public final class SimulatedMisses {
   public static void restartCold(SimulatedRing<?> ring) {
     IntStream.range(0, ring.size()).forEach(ring::crash);
     for (int node = 0; node < ring.size(); node++) {
-      ring.member(node).directory().records().drawCacheMisses(SEED_WITH_MISSES, node);
+      RingInspector.disk(ring, node).drawCacheMisses(SEED_WITH_MISSES, node);
       ring.restart(node);
     }
     ring.run(Duration.ofMillis(1));
@@ -35,7 +35,7 @@ public final class SimulatedMisses {
   /** Returns the number of cache misses that would have blocked real nodes. */
   public static long blockingReads(SimulatedRing<?> ring) {
     return IntStream.range(0, ring.size())
-        .mapToLong(node -> ring.member(node).directory().records().blockingReads())
+        .mapToLong(node -> RingInspector.disk(ring, node).blockingReads())
         .sum();
   }
 }

@@ -74,8 +74,8 @@ public final class SimulatedRing<S> implements AutoCloseable {
   SimulatedRing(SimulatedHost host, Function<Kringle, S> application, boolean hasSeedName) {
     this.host = host;
     this.application = application;
-    simulation = host.simulation();
-    lockstep = host.lockstep();
+    simulation = host.simulation;
+    lockstep = host.lockstep;
     seeds = new SimulatedSeeds(members, simulation, hasSeedName);
     random = new SplittableRandom(~simulation.seed());
   }
@@ -423,7 +423,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /** Returns whether all running members are in one ring, and each knows both of its neighbours. */
   public boolean isWhole() {
-    return ExpectedRing.isWhole(members);
+    return SimulatedMember.formOneRing(members);
   }
 
   /**

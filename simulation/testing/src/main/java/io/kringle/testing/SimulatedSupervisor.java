@@ -120,7 +120,7 @@ final class SimulatedSupervisor implements Supervisor {
   private void entered(Result<Id> result, CompletableFuture<Id> joined) {
     if (result instanceof Result.Ok<Id> ok) {
       member = true;
-      instance.entered();
+      instance.directory().joinedRing();
       instance.ring().listen(new ReplacementListener());
       joined.complete(ok.value());
     } else if (result instanceof Result.Failed<Id> failed) {
@@ -154,7 +154,7 @@ final class SimulatedSupervisor implements Supervisor {
     if (!stopping) {
       stopping = true;
       end();
-      instance.leftForGood();
+      instance.directory().lose();
     }
     return ended;
   }

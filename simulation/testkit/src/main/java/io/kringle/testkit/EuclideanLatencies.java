@@ -3,17 +3,11 @@ package io.kringle.testkit;
 import java.time.Duration;
 
 /** Computes simulated network latencies as distances between pseudo-random points in a square. */
-final class EuclideanLatencies implements Latencies {
+record EuclideanLatencies(long seed) implements Latencies {
   /** The mean distance of two points in a square is 0.5214 of its side. */
   private static final long SIDE = Duration.ofMillis(134).toNanos();
 
   private static final long LEAST = Duration.ofMillis(1).toNanos();
-
-  private final long seed;
-
-  EuclideanLatencies(long seed) {
-    this.seed = seed;
-  }
 
   @Override
   public long oneWay(int from, int to) {

@@ -21,8 +21,13 @@ import java.util.stream.Collectors;
 /**
  * Runs a real node for a test, in a child JVM with the current class path. Its standard error goes
  * to a log file. Thread-safe.
+ *
+ * @param id the node id as 40 hexadecimal digits
+ * @param listen the peer address as host:port
+ * @param http the HTTP address as host:port
  */
-public final class JvmNode implements AutoCloseable {
+public record JvmNode(Process process, String id, String listen, String http)
+    implements AutoCloseable {
   private static final Pattern READY =
       Pattern.compile("ready id=([0-9a-f]{40}) listen=(\\S+) http=(\\S+)");
 
@@ -35,18 +40,6 @@ public final class JvmNode implements AutoCloseable {
 
   /** Only ends a process that hangs; a graceful stop can be slow on a busy machine. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
-
-  private final Process process;
-  private final String id;
-  private final String listen;
-  private final String http;
-
-  private JvmNode(Process process, Matcher ready) {
-    this.process = process;
-    this.id = ready.group(1);
-    this.listen = ready.group(2);
-    this.http = ready.group(3);
-  }
 
   /**
    * Starts a process, and waits until it reports that it is ready.
@@ -62,7 +55,8 @@ public final class JvmNode implements AutoCloseable {
     reader.setDaemon(true);
     reader.start();
     try {
-      return new JvmNode(process, ready.get(limit.toMillis(), TimeUnit.MILLISECONDS));
+      Matcher line = ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return new JvmNode(process, line.group(1), line.group(2), line.group(3));
     } catch (TimeoutException silent) {
       process.destroyForcibly();
       throw new IllegalStateException(
@@ -145,21 +139,6 @@ public final class JvmNode implements AutoCloseable {
     } catch (IOException unreadable) {
       return "(no log: " + unreadable.getMessage() + ")";
     }
-  }
-
-  /** Returns the node id as 40 hexadecimal digits. */
-  public String id() {
-    return id;
-  }
-
-  /** Returns the peer address as host:port. */
-  public String listen() {
-    return listen;
-  }
-
-  /** Returns the HTTP address as host:port. */
-  public String http() {
-    return http;
   }
 
   public long pid() {

@@ -76,7 +76,8 @@ public final class SimulatedBalancer {
     if (entry.isPresent()) {
       carry(client, open(client, entry.get(), entry.get()), message);
     } else {
-      simulation.schedule(ROUND_TRIP, client, () -> client.contactFailed(to, "no route to host"));
+      simulation.schedule(
+          ROUND_TRIP, client, () -> client.stack().contactFailed(to, "no route to host"));
     }
   }
 
@@ -93,7 +94,8 @@ public final class SimulatedBalancer {
     Optional<SimulatedNode> entry = (isFromClient ? Optional.of(from) : target).flatMap(this::pick);
     Optional<SimulatedNode> member = isFromClient ? target : Optional.of(from);
     if (entry.isEmpty()) {
-      simulation.schedule(ROUND_TRIP, from, () -> from.tunnelFailed(to, "no member responds"));
+      simulation.schedule(
+          ROUND_TRIP, from, () -> from.stack().tunnelFailed(to, "no member responds"));
     } else if (member.filter(it -> passes(entry.get(), it)).isEmpty()) {
       simulation.schedule(ROUND_TRIP, from, () -> from.connectionLost(to, "no member reaches it"));
     } else {
@@ -160,7 +162,7 @@ public final class SimulatedBalancer {
     if (tunnels.remove(tunnel.key(), tunnel)) {
       SimulatedNode client = tunnel.client;
       SimulatedNode member = tunnel.member;
-      simulation.schedule(0, client, () -> client.tunnelFailed(member.peer(), reason));
+      simulation.schedule(0, client, () -> client.stack().tunnelFailed(member.peer(), reason));
       simulation.schedule(0, member, () -> member.connectionLost(client.peer(), reason));
     }
   }

@@ -134,10 +134,6 @@ public final class SimulatedNode {
         .toList();
   }
 
-  void receive(Peer from, Message message) {
-    stack().received(from, message);
-  }
-
   void connectionLost(Peer other, String reason) {
     SimulatedLink link = links.remove(other.id());
     if (link != null) {
@@ -149,15 +145,7 @@ public final class SimulatedNode {
     stack().unreachable(other, reason);
   }
 
-  void tunnelFailed(Peer other, String reason) {
-    stack().tunnelFailed(other, reason);
-  }
-
-  void contactFailed(Endpoint endpoint, String reason) {
-    stack().contactFailed(endpoint, reason);
-  }
-
-  private Inbound stack() {
+  Inbound stack() {
     if (stack == null) {
       throw new IllegalStateException(peer + " was sent a message while it was being assembled");
     }

@@ -379,17 +379,17 @@ public final class Simulation {
     if (balancer.confines(from.peer().endpoint())) {
       balancer.contact(from, to, message);
     } else if (target != null) {
-      deliver(from, target, message, () -> from.contactFailed(to, "no answer"));
+      deliver(from, target, message, () -> from.stack().contactFailed(to, "no answer"));
     } else if (gone.contains(to)) {
       schedule(
           SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(),
           from,
-          () -> from.contactFailed(to, "no answer"));
+          () -> from.stack().contactFailed(to, "no answer"));
     } else {
       schedule(
           network.latency(from.peer().id(), Id.ZERO),
           from,
-          () -> from.contactFailed(to, "connection refused"));
+          () -> from.stack().contactFailed(to, "connection refused"));
     }
   }
 
@@ -451,6 +451,6 @@ public final class Simulation {
   private void arrive(Peer from, SimulatedNode at, Message message) {
     trace.add(now, from.id(), at.peer().id());
     watcher.delivered(now, from, at.peer(), message);
-    at.receive(from, message);
+    at.stack().received(from, message);
   }
 }

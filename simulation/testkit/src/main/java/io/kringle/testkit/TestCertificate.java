@@ -2,6 +2,7 @@ package io.kringle.testkit;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.io.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -87,8 +87,6 @@ public record TestCertificate(Path certificate, Path key) {
 
   /** Writes a PEM file. */
   public static Path write(Path file, String what, byte[] content) throws IOException {
-    String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    return Files.writeString(
-        file, "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(what, text, what));
+    return Files.writeString(file, Pem.write(what, content));
   }
 }

@@ -9,7 +9,7 @@ import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.replication.StorageSpace;
-import io.kringle.testing.SimulatedSpace;
+import io.kringle.testing.RingInspector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -243,7 +243,8 @@ final class SpaceSharesOfTokensTest {
   private void use(long bytes) {
     used += bytes;
     for (int member = 0; member < guarded.ring.size(); member++) {
-      SimulatedSpace.set(guarded.ring, member, new StorageSpace.Memory(used, LIMIT, 2 * LIMIT));
+      RingInspector.disk(guarded.ring, member)
+          .space(new StorageSpace.Memory(used, LIMIT, 2 * LIMIT));
     }
     guarded.run(Duration.ofMillis(500));
   }

@@ -7,7 +7,7 @@ import io.kringle.CacheStatus;
 import io.kringle.KringleCache;
 import io.kringle.KringleException.Kind;
 import io.kringle.replication.SpaceLevel;
-import io.kringle.testing.SimulatedSpace;
+import io.kringle.testing.RingInspector;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -93,14 +93,14 @@ final class EvictionTest extends CacheRing {
   @Test
   void cachesYieldWhenOneReplicaIsShortOfSpace() {
     fill(cache(0), 0, 100);
-    SimulatedSpace.set(ring, 2, SpaceLevel.LOW);
+    RingInspector.disk(ring, 2).spaceLevel(SpaceLevel.LOW);
     run(15);
 
     assertThat(status(0, "prices").bytes()).isZero();
     assertFails(Kind.NO_SPACE, cache(0).put("apple", "5"));
     assertThat(get(cache(0).get("apple", key -> "6"))).isEqualTo("6");
 
-    SimulatedSpace.set(ring, 2, SpaceLevel.OK);
+    RingInspector.disk(ring, 2).spaceLevel(SpaceLevel.OK);
     run(15);
     get(cache(0).put("apple", "7"));
   }

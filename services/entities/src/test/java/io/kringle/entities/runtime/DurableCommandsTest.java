@@ -19,7 +19,7 @@ import io.kringle.entities.runtime.Accounts.Read;
 import io.kringle.entities.runtime.Accounts.Transfer;
 import io.kringle.entities.runtime.Accounts.Withdraw;
 import io.kringle.replication.SpaceLevel;
-import io.kringle.testing.SimulatedSpace;
+import io.kringle.testing.RingInspector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,7 +223,8 @@ final class DurableCommandsTest extends AccountRing {
   @Test
   void callerLearnsWhyTheStoreRefusesTheState() {
     get(account(0, "ann").ask(new Deposit(1)));
-    IntStream.range(0, 3).forEach(node -> SimulatedSpace.set(ring, node, SpaceLevel.LOW));
+    IntStream.range(0, 3)
+        .forEach(node -> RingInspector.disk(ring, node).spaceLevel(SpaceLevel.LOW));
     run(3);
     assertFails(Kind.UNAVAILABLE, account(other("ann"), "ann").ask(new Deposit(1)))
         .withMessageContaining("store.reserve");
