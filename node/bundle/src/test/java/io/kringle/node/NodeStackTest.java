@@ -247,11 +247,7 @@ class NodeStackTest {
 
     NodeStack stack = nodes.get(1).stack;
     MembersLayer.of(stack)
-        .list(
-            stack,
-            NodeMessage.DescribeNode.ALL,
-            Duration.ofSeconds(10),
-            walk -> walk.map(walks::add));
+        .list(NodeMessage.DescribeNode.ALL, Duration.ofSeconds(10), walk -> walk.map(walks::add));
     until(() -> !walks.isEmpty());
 
     assertThat(walks.get(0).partial()).isFalse();

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.Registration;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import java.util.List;
 import java.util.Objects;
@@ -53,14 +54,13 @@ final class ChangeListeners<U, C> {
    */
   ChangeListeners(
       String name,
-      CallQueue calls,
-      Handlers handlers,
+      NodeContext context,
       Supplier<Backlog<U, C>> backlogs,
       Supplier<List<U>> current,
       BiConsumer<ProtocolStack, Boolean> demand) {
     this.name = name;
-    this.calls = calls;
-    this.handlers = handlers;
+    this.calls = context.calls();
+    this.handlers = context.handlers();
     this.backlogs = backlogs;
     this.current = current;
     this.demand = demand;

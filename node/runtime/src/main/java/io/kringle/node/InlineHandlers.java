@@ -4,16 +4,13 @@ import io.kringle.node.spi.Handlers;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-/** Runs the application's handlers without a thread pool, directly on the node's event loop. */
-public final class InlineHandlers implements Handlers {
-  private final BiConsumer<String, Runnable> running;
-  private final HandlerFailureLog failures;
-
-  /** Creates an instance; {@code running} receives a handler's name and runs its call. */
-  public InlineHandlers(BiConsumer<String, Runnable> running, HandlerFailureLog failures) {
-    this.failures = failures;
-    this.running = running;
-  }
+/**
+ * Runs the application's handlers without a thread pool, directly on the node's event loop.
+ *
+ * @param running receives a handler's name and runs its call
+ */
+public record InlineHandlers(BiConsumer<String, Runnable> running, HandlerFailureLog failures)
+    implements Handlers {
 
   @Override
   public void run(String handler, Runnable call) {

@@ -22,6 +22,7 @@ final class Listings {
   private static final int MAX_SCOPES = 16;
 
   private final Scheduler scheduler;
+  private final Walk walk;
   private final Census census;
   private final RecentListing<MemberList> pages;
   private final RecentListing<ClientList> clients;
@@ -39,38 +40,30 @@ final class Listings {
     void start(MemberList ring, Duration timeout, Consumer<ClientList> done);
   }
 
-  Listings(Scheduler scheduler, Census census) {
+  Listings(Scheduler scheduler, Walk walk, Census census) {
     this.scheduler = scheduler;
+    this.walk = walk;
     this.census = census;
     pages = new RecentListing<>(scheduler);
     clients = new RecentListing<>(scheduler);
   }
 
   /** Provides the list from which a page is cut. */
-  void members(
-      Walk walk, boolean isFirstPage, Duration timeout, Consumer<Result<MemberList>> done) {
-    pages
-        .get()
-        .filter(recent -> !isFirstPage)
-        .ifPresentOrElse(
-            recent -> done.accept(Result.ok(recent)),
-            () -> walk.start(NodeMessage.DescribeNode.ALL, timeout, keeping(pages, done)));
+  void members(boolean isFirstPage, Duration timeout, Consumer<Result<MemberList>> done) {
+    if (isFirstPage || !pages.answers(done)) {
+      walk.start(NodeMessage.DescribeNode.ALL, timeout, keeping(pages, done));
+    }
   }
 
   /** Provides a list with the resources that a role may see within some prefixes. */
   void resources(
-      Walk walk,
-      Role role,
-      List<String> prefixes,
-      Duration timeout,
-      Consumer<Result<MemberList>> done) {
+      Role role, List<String> prefixes, Duration timeout, Consumer<Result<MemberList>> done) {
     NodeMessage.DescribeNode request = new NodeMessage.DescribeNode(Optional.of(role), prefixes);
     RecentListing<MemberList> kept =
         resources.computeIfAbsent(request, first -> new RecentListing<>(scheduler));
-    kept.get()
-        .ifPresentOrElse(
-            recent -> done.accept(Result.ok(recent)),
-            () -> walk.start(request, timeout, keeping(kept, done)));
+    if (!kept.answers(done)) {
+      walk.start(request, timeout, keeping(kept, done));
+    }
   }
 
   private static Consumer<Result<MemberList>> keeping(
@@ -83,17 +76,14 @@ final class Listings {
     };
   }
 
-  void clients(Walk walk, Duration timeout, Consumer<Result<ClientList>> done) {
+  void clients(Duration timeout, Consumer<Result<ClientList>> done) {
     long begun = scheduler.now();
-    clients
-        .get()
-        .ifPresentOrElse(
-            recent -> done.accept(Result.ok(recent)),
-            () ->
-                walk.start(
-                    NodeMessage.DescribeNode.ALL,
-                    timeout,
-                    result -> result.proceed(done, ring -> count(ring, begun, timeout, done))));
+    if (!clients.answers(done)) {
+      walk.start(
+          NodeMessage.DescribeNode.ALL,
+          timeout,
+          result -> result.proceed(done, ring -> count(ring, begun, timeout, done)));
+    }
   }
 
   private void count(

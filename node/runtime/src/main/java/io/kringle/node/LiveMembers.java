@@ -10,7 +10,9 @@ import io.kringle.MemberPage;
 import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -31,6 +33,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private final NodeContext context;
+  private final CallQueue calls;
   private final ChangeListeners<RingMember, MemberChange> listeners;
   private final MemberTable table;
   private final LiveRing ring;
@@ -39,16 +42,12 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   LiveMembers(NodeContext context) {
     this.context = context;
+    calls = context.calls();
     table = new MemberTable(this::publish);
     listeners =
         new ChangeListeners<>(
-            "member listener",
-            context.calls(),
-            context.handlers(),
-            MemberBacklog::new,
-            table::members,
-            this::demand);
-    ring = new LiveRing(context.calls(), context.handlers(), () -> state().isServing());
+            "member listener", context, MemberBacklog::new, table::members, this::demand);
+    ring = new LiveRing(context, () -> state().isServing());
   }
 
   private void publish(RingMember member) {
@@ -57,7 +56,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    BackupService backups = new LiveBackups(context.calls(), context.memberOnly());
+    BackupService backups = new LiveBackups(calls, context.memberOnly());
     return Map.of(
         KringleMembers.class, this, KringleRing.class, ring, BackupService.class, backups);
   }
@@ -75,54 +74,39 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   @Override
   public KringleFuture<MemberList> list(Duration timeout) {
-    return context.calls().validating(() -> walk(limit(timeout)));
+    return calls.validating(
+        () ->
+            ask(
+                timeout,
+                (layer, limit, done) -> layer.list(NodeMessage.DescribeNode.ALL, limit, done)));
   }
 
-  private static Duration limit(Duration timeout) {
-    return Arguments.timeout(timeout).compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
+  private interface Query<T> {
+    void start(MembersLayer layer, Duration timeout, Consumer<Result<T>> done);
   }
 
-  private KringleFuture<MemberList> walk(Duration limit) {
-    return context
-        .calls()
-        .ask(
-            Lane.LISTINGS,
-            (stack, done) ->
-                MembersLayer.of(stack).list(stack, NodeMessage.DescribeNode.ALL, limit, done));
+  private <T> KringleFuture<T> ask(Duration timeout, Query<T> query) {
+    Duration limit = Arguments.timeout(timeout).compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
+    return calls.ask(
+        Lane.LISTINGS, (stack, done) -> query.start(MembersLayer.of(stack), limit, done));
   }
 
   @Override
   public KringleFuture<MemberPage> page(Optional<String> after, int limit, Duration timeout) {
     Objects.requireNonNull(after, "the cursor is null");
-    return context
-        .calls()
-        .validating(
-            () -> {
-              MemberPage.validate(after, limit);
-              return listing(after.isEmpty(), limit(timeout))
-                  .onLoop()
-                  .thenApply(ring -> ring.page(after, limit));
-            });
-  }
-
-  private KringleFuture<MemberList> listing(boolean isFirstPage, Duration limit) {
-    return context
-        .calls()
-        .ask(
-            Lane.LISTINGS,
-            (stack, done) -> MembersLayer.of(stack).listForPage(stack, isFirstPage, limit, done));
+    return calls.validating(
+        () -> {
+          MemberPage.validate(after, limit);
+          Query<MemberList> listing =
+              (layer, time, done) -> layer.listings.members(after.isEmpty(), time, done);
+          return ask(timeout, listing).onLoop().thenApply(ring -> ring.page(after, limit));
+        });
   }
 
   @Override
   public KringleFuture<ClientList> clients(Duration timeout) {
-    return context.calls().validating(() -> census(limit(timeout)));
-  }
-
-  private KringleFuture<ClientList> census(Duration limit) {
-    return context
-        .calls()
-        .ask(
-            Lane.LISTINGS, (stack, done) -> MembersLayer.of(stack).listClients(stack, limit, done));
+    return calls.validating(
+        () -> ask(timeout, (layer, limit, done) -> layer.listings.clients(limit, done)));
   }
 
   @Override
@@ -142,7 +126,7 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   @Override
   public void attach(ProtocolStack stack) {
     MembersLayer.of(stack).onStateChange(changed -> state = changed);
-    MembersLayer.of(stack).clients.attach(context.calls().timers());
+    MembersLayer.of(stack).clients.attach(calls.timers());
     listeners.attach(stack);
     ring.attach(stack);
   }

@@ -236,10 +236,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<NodeInfo> describe() {
-    return calls
-        .read(stack -> MembersLayer.of(stack).describe(stack))
-        .onLoop()
-        .thenApply(NodeInfos::of);
+    return calls.read(stack -> MembersLayer.of(stack).describe()).onLoop().thenApply(NodeInfos::of);
   }
 
   @Override

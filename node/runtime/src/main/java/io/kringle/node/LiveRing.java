@@ -5,8 +5,7 @@ import io.kringle.IdRange;
 import io.kringle.KringleRing;
 import io.kringle.Registration;
 import io.kringle.node.spi.Arguments;
-import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -27,15 +26,10 @@ final class LiveRing implements KringleRing {
   /** Written in steps only. */
   private volatile Optional<Arc> owned = Optional.empty();
 
-  LiveRing(CallQueue calls, Handlers handlers, BooleanSupplier isServing) {
+  LiveRing(NodeContext context, BooleanSupplier isServing) {
     this.listeners =
         new ChangeListeners<>(
-            "arc listener",
-            calls,
-            handlers,
-            ArcBacklog::new,
-            () -> List.of(owned),
-            (stack, any) -> {});
+            "arc listener", context, ArcBacklog::new, () -> List.of(owned), (stack, any) -> {});
     this.isServing = isServing;
   }
 

@@ -42,7 +42,6 @@ final class LostRanges {
   /** Lists the members in a sector, and the descriptions of those that respond. */
   interface Walk {
     void start(
-        ProtocolStack stack,
         Arc sector,
         Duration timeout,
         BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done);
@@ -82,7 +81,6 @@ final class LostRanges {
       RecoveryConsent consent,
       Consumer<Result<GapRecovery>> done) {
     walk.start(
-        stack,
         Arc.CIRCLE,
         TIMEOUT,
         (ring, nodes) -> {

@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.ClientList;
 import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.KringleMembers;
@@ -19,6 +18,7 @@ import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.Layers;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
@@ -37,11 +37,16 @@ import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges node descriptions, such as names and tags, with other nodes, and caches theirs. It
@@ -62,9 +67,13 @@ final class MembersLayer implements Layer, RingListener {
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
   private final IdAssigner ids;
-  private final Listings listings;
+  final Listings listings;
   final LostRanges lostRanges;
   final Clients clients;
+
+  /** Set by {@link #serve}, before the node's first step. */
+  private @Nullable ProtocolStack stack;
+
   private State state = State.JOINING;
   private boolean isLearningNames;
   private Function<Health, NodeInfo.Vitals> host =
@@ -80,7 +89,7 @@ final class MembersLayer implements Layer, RingListener {
     this.context = context;
     ids = new IdAssigner(context);
     clients = new Clients(context);
-    listings = new Listings(context.world(), clients::list);
+    listings = new Listings(context.world(), this::list, clients::list);
     lostRanges = new LostRanges(context.world(), this::walk);
   }
 
@@ -107,32 +116,31 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Registers the handlers that need the whole stack. */
-  void serve(ProtocolStack stack, Replication local) {
+  void serve(ProtocolStack whole, Replication local) {
+    stack = whole;
     replication = Optional.of(local);
     // The response has the leaf's number of replicas, which may then differ from this node's.
     isLearningNames |= local.replicas() != ReplicationConfig.DEFAULT.replicas();
     Routing routing = context.routing();
     routing.onDeliver(
         NodeMessage.DescribeNode.class,
-        (delivery, request, responder) ->
-            responder.reply(describe(stack, request, delivery.origin())));
+        (delivery, request, responder) -> responder.reply(describe(request, delivery.origin())));
     routing.onDeliver(
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
     ids.serve(
         (sector, done) ->
-            walk(stack, sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));
+            walk(sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));
   }
 
   /** Lists the members in a sector, and collects the descriptions of those that respond. */
-  void walk(
-      ProtocolStack stack,
+  private void walk(
       Arc sector,
       Duration timeout,
       BiConsumer<MemberList, Collection<NodeMessage.NodeDescription>> done) {
     new RingWalk(context.world(), context.routing(), lastSeen, sector, leaves(), done)
-        .start(describe(stack), NodeMessage.DescribeNode.ALL, timeout, denial -> {});
+        .start(describe(), NodeMessage.DescribeNode.ALL, timeout, denial -> {});
   }
 
   private NodeMessage.MemberReply reply() {
@@ -149,32 +157,54 @@ final class MembersLayer implements Layer, RingListener {
     return NodeMessage.Profile.of(context.settings().get(MemberSettings.class), state);
   }
 
-  NodeMessage.NodeDescription describe(ProtocolStack stack) {
-    return describe(stack, Grant.OPEN, Grant.ALL);
+  NodeMessage.NodeDescription describe() {
+    return describe(Grant.OPEN, Grant.ALL);
   }
 
-  private NodeMessage.NodeDescription describe(
-      ProtocolStack stack, NodeMessage.DescribeNode request, Peer origin) {
+  private NodeMessage.NodeDescription describe(NodeMessage.DescribeNode request, Peer origin) {
     return describe(
-        stack,
         request.part().isEmpty() ? Grant.OPEN : context.world().links().grant(origin),
         request.prefixes());
   }
 
-  private NodeMessage.NodeDescription describe(
-      ProtocolStack stack, Grant grant, List<String> prefixes) {
-    NodeMessage.NodeVitals vitals = NodeMessage.NodeVitals.of(host.apply(stack.health()));
-    List<Peer> stopped =
-        farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
-    return NodeMessage.NodeDescription.of(
-        stack,
+  private NodeMessage.NodeDescription describe(Grant grant, List<String> prefixes) {
+    ProtocolStack node = Objects.requireNonNull(stack);
+    NodeMessage.NodeVitals vitals = NodeMessage.NodeVitals.of(host.apply(node.health()));
+    List<NodeMessage.Resources> resources = resources(node.layers(), grant, prefixes);
+    LeafSet leaves = leaves();
+    Id self = leaves.self().id();
+    Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
+    return new NodeMessage.NodeDescription(
+        context.ring().self(),
+        node.ringId(),
+        context.ring().isActive(),
+        owned.from(),
+        owned.to(),
+        leaves.successor(),
+        leaves.clockwise(),
+        leaves.counterClockwise(),
+        node.records().arcs().stream().map(arc -> arc.visibleTo(grant)).toList(),
         profile(),
-        stopped,
+        farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList(),
+        resources,
         grant.ringDenial(Role.MONITOR).isEmpty() ? vitals : vitals.withoutDetails(),
         ids.reserved(),
-        context.settings().get(SharedSettings.class),
-        grant,
-        prefixes);
+        context.settings().get(SharedSettings.class).changed());
+  }
+
+  private static List<NodeMessage.Resources> resources(
+      Layers layers, Grant grant, List<String> prefixes) {
+    Map<String, List<String>> byKind = new TreeMap<>();
+    for (Layer layer : layers.all()) {
+      Predicate<String> isVisible =
+          name ->
+              prefixes.stream().anyMatch(name::startsWith)
+                  && grant.nameDenial(layer.resourceRole(), name).isEmpty();
+      byKind.putAll(layer.resources(isVisible));
+    }
+    return byKind.entrySet().stream()
+        .map(kind -> new NodeMessage.Resources(kind.getKey(), kind.getValue()))
+        .toList();
   }
 
   /** Also asks each new leaf for its name from now on, so that it can be named once it is dead. */
@@ -186,11 +216,7 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Lists all members, with their responses to a request. */
-  void list(
-      ProtocolStack stack,
-      NodeMessage.DescribeNode request,
-      Duration timeout,
-      Consumer<Result<MemberList>> done) {
+  void list(NodeMessage.DescribeNode request, Duration timeout, Consumer<Result<MemberList>> done) {
     new RingWalk(
             context.world(),
             context.routing(),
@@ -199,7 +225,7 @@ final class MembersLayer implements Layer, RingListener {
             leaves(),
             (list, nodes) -> done.accept(Result.ok(list)))
         .start(
-            describe(stack, Grant.OPEN, request.prefixes()),
+            describe(Grant.OPEN, request.prefixes()),
             request,
             timeout,
             denial -> done.accept(Result.failed(denial)));
@@ -207,28 +233,6 @@ final class MembersLayer implements Layer, RingListener {
 
   private LeafSet leaves() {
     return context.ring().leafSet();
-  }
-
-  void listForPage(
-      ProtocolStack stack, boolean isFirst, Duration timeout, Consumer<Result<MemberList>> done) {
-    listings.members(walkOf(stack), isFirst, timeout, done);
-  }
-
-  void listResources(
-      ProtocolStack stack,
-      Role role,
-      List<String> prefixes,
-      Duration timeout,
-      Consumer<Result<MemberList>> done) {
-    listings.resources(walkOf(stack), role, prefixes, timeout, done);
-  }
-
-  void listClients(ProtocolStack stack, Duration timeout, Consumer<Result<ClientList>> done) {
-    listings.clients(walkOf(stack), timeout, done);
-  }
-
-  private Listings.Walk walkOf(ProtocolStack stack) {
-    return (request, timeout, done) -> list(stack, request, timeout, done);
   }
 
   /** A client does not ask, since it would have to dial all its leaves. */

@@ -8,25 +8,19 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.config.Release;
 import io.kringle.node.config.SharedSettings;
-import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MemberSettings;
-import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Requirement;
 import io.kringle.spi.MoveService;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Messages by which nodes inspect and manage each other, such as requests for a description. */
@@ -159,46 +153,6 @@ sealed interface NodeMessage extends Message {
       Stream<List<Peer>> groups =
           arcs.stream().flatMap(arc -> Stream.of(arc.members(), arc.learners()));
       return Stream.concat(Stream.of(clockwise, counterClockwise), groups).flatMap(List::stream);
-    }
-
-    static NodeDescription of(
-        ProtocolStack stack,
-        Profile profile,
-        List<Peer> stopped,
-        NodeVitals vitals,
-        ReservedIds reserved,
-        SharedSettings settings,
-        Grant grant,
-        List<String> prefixes) {
-      LeafSet leaves = stack.ring().leafSet();
-      Id self = leaves.self().id();
-      Map<String, List<String>> resources = new TreeMap<>();
-      for (Layer layer : stack.layers().all()) {
-        Predicate<String> isVisible =
-            name ->
-                prefixes.stream().anyMatch(name::startsWith)
-                    && grant.nameDenial(layer.resourceRole(), name).isEmpty();
-        resources.putAll(layer.resources(isVisible));
-      }
-      Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
-      return new NodeDescription(
-          stack.ring().self(),
-          stack.ringId(),
-          stack.ring().isActive(),
-          owned.from(),
-          owned.to(),
-          leaves.successor(),
-          leaves.clockwise(),
-          leaves.counterClockwise(),
-          stack.records().arcs().stream().map(arc -> arc.visibleTo(grant)).toList(),
-          profile,
-          stopped,
-          resources.entrySet().stream()
-              .map(kind -> new Resources(kind.getKey(), kind.getValue()))
-              .toList(),
-          vitals,
-          reserved,
-          settings.changed());
     }
   }
 

@@ -411,13 +411,13 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void listMembers(Role role, Duration timeout, Consumer<Result<MemberList>> done) {
-    members().list(this, new NodeMessage.DescribeNode(Optional.of(role), Grant.ALL), timeout, done);
+    members().list(new NodeMessage.DescribeNode(Optional.of(role), Grant.ALL), timeout, done);
   }
 
   @Override
   public void listResources(
       Role role, List<String> prefixes, Duration timeout, Consumer<Result<MemberList>> done) {
-    members().listResources(this, role, prefixes, timeout, done);
+    members().listings.resources(role, prefixes, timeout, done);
   }
 
   @Override

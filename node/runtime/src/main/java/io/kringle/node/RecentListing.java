@@ -1,9 +1,11 @@
 package io.kringle.node;
 
 import io.kringle.MemberList;
+import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import io.kringle.common.Timer;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Keeps the result of asking all members of a large ring for its {@linkplain
@@ -21,8 +23,11 @@ final class RecentListing<T> {
     this.scheduler = scheduler;
   }
 
-  Optional<T> get() {
-    return latest;
+  /** Passes the result to a callback, and returns false if none is kept. */
+  boolean answers(Consumer<Result<T>> done) {
+    Optional<T> kept = latest;
+    kept.ifPresent(result -> done.accept(Result.ok(result)));
+    return kept.isPresent();
   }
 
   /** Replaces the result with one from a ring of this many members. */

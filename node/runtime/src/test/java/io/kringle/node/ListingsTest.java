@@ -22,6 +22,7 @@ final class ListingsTest {
   private final Listings listings =
       new Listings(
           ring.stack(0).services().world(),
+          this::walk,
           (members, timeout, done) -> done.accept(new ClientList(List.of(), false)));
   private int size = 1_500;
   private int walks;
@@ -34,7 +35,7 @@ final class ListingsTest {
   }
 
   private void page(boolean isFirst) {
-    listings.members(this::walk, isFirst, TIMEOUT, result -> {});
+    listings.members(isFirst, TIMEOUT, result -> {});
   }
 
   @Test
@@ -50,8 +51,8 @@ final class ListingsTest {
   @Test
   void pollingForResourcesAndClientsAsksALargeRingOncePerInterval() {
     for (int second = 0; second < 50; second++) {
-      listings.resources(this::walk, Role.READ, Grant.ALL, TIMEOUT, result -> {});
-      listings.clients(this::walk, TIMEOUT, result -> {});
+      listings.resources(Role.READ, Grant.ALL, TIMEOUT, result -> {});
+      listings.clients(TIMEOUT, result -> {});
       ring.run(1);
     }
 
@@ -61,8 +62,8 @@ final class ListingsTest {
 
   @Test
   void rolesDoNotShareAListing() {
-    listings.resources(this::walk, Role.MONITOR, Grant.ALL, TIMEOUT, result -> {});
-    listings.resources(this::walk, Role.READ, Grant.ALL, TIMEOUT, result -> {});
+    listings.resources(Role.MONITOR, Grant.ALL, TIMEOUT, result -> {});
+    listings.resources(Role.READ, Grant.ALL, TIMEOUT, result -> {});
 
     assertThat(walks).isEqualTo(2);
   }

@@ -2,6 +2,7 @@ package io.kringle.node.clients;
 
 import io.kringle.common.Timer;
 import io.kringle.node.clients.ClientListMessage.ClientReport;
+import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.OperationTally;
 import io.kringle.node.spi.OperationTimers;
 import io.kringle.replication.service.ClientProfile;
@@ -48,15 +49,10 @@ final class ClientReporter {
   private long sentAt;
   private Timer next = Timer.NONE;
 
-  ClientReporter(
-      World world,
-      RingView ring,
-      Routing routing,
-      ClientProfile profile,
-      OperationTimers operations) {
-    this.world = world;
-    this.ring = ring;
-    this.routing = routing;
+  ClientReporter(LayerContext context, ClientProfile profile, OperationTimers operations) {
+    world = context.world();
+    ring = context.ring();
+    routing = context.routing();
     this.profile = profile;
     this.operations = operations;
   }

@@ -67,10 +67,7 @@ public final class Clients {
             .services()
             .identities()
             .own()
-            .map(
-                profile ->
-                    new ClientReporter(
-                        context.world(), context.ring(), context.routing(), profile, operations));
+            .map(profile -> new ClientReporter(context, profile, operations));
   }
 
   /** Starts the reports of a client that has joined its ring. */

@@ -343,10 +343,14 @@ public record NodeConfig(
         config.getBoolean("may-start-ring"),
         config.getBoolean("client"),
         config.getInt("replicas"),
-        durability(config.getString("durability")),
+        choice(
+            "durability must be memory, os or fsync",
+            config.getString("durability"),
+            Durability.class),
         config.getDuration("start-timeout"),
         config.getDuration("stop-timeout"),
-        text(config, "on-stop").map(NodeConfig::onStop),
+        text(config, "on-stop")
+            .map(text -> choice("on-stop must be leave or keep-place", text, OnStop.class)),
         text(config, "leave-marker").map(text -> path("leave-marker", text)),
         config.getDuration("keep-place"),
         config.getInt("restarts"),
@@ -382,8 +386,10 @@ public record NodeConfig(
   }
 
   private static Security security(Config config) {
+    String modeRule = "security.mode must be open, prefer, require or public";
     return new Security(
-        text(config, "security.mode").map(NodeConfig::mode),
+        text(config, "security.mode")
+            .map(text -> choice(modeRule, text, PeerAuthenticator.Mode.class)),
         config.getInt("security.id-work"),
         text(config, "security.credential").map(text -> path("security.credential", text)),
         text(config, "security.certificate"),
@@ -409,22 +415,11 @@ public record NodeConfig(
     return parse("id is invalid, was '%s': %s", hex, Id::ofHex);
   }
 
-  private static PeerAuthenticator.Mode mode(String name) {
+  private static <E extends Enum<E>> E choice(String rule, String name, Class<E> type) {
     return parse(
-        "security.mode must be open, prefer, require or public, was '%s'",
-        name, text -> PeerAuthenticator.Mode.valueOf(text.toUpperCase(Locale.ROOT)));
-  }
-
-  private static OnStop onStop(String name) {
-    return parse(
-        "on-stop must be leave or keep-place, was '%s'",
-        name, text -> OnStop.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_')));
-  }
-
-  private static Durability durability(String name) {
-    return parse(
-        "durability must be memory, os or fsync, was '%s'",
-        name, text -> Durability.valueOf(text.toUpperCase(Locale.ROOT)));
+        rule + ", was '%s'",
+        name,
+        text -> Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_')));
   }
 
   /** Parses a value. The format {@code error} receives the value and the parser's message. */

@@ -12,15 +12,9 @@ import java.util.stream.Stream;
  * are {@code records.aside-1}, {@code records.aside-2} and so on. The latest {@value #KEPT} are
  * retained.
  */
-final class RecordBackups {
+record RecordBackups(Path directory) {
   static final int KEPT = 2;
   private static final String PREFIX = "records.aside-";
-
-  private final Path directory;
-
-  RecordBackups(Path directory) {
-    this.directory = directory;
-  }
 
   /** Moves a directory to the backups, and deletes the oldest backup. */
   Path move(Path records) throws IOException {

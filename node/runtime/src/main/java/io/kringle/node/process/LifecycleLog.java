@@ -5,6 +5,7 @@ import io.kringle.KringleException;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.Release;
 import io.kringle.ring.Event;
+import io.kringle.transport.identity.PeerAuthenticator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ final class LifecycleLog {
     this.config = config;
   }
 
-  void started(Kringle node, String securityMode) {
+  void started(Kringle node, PeerAuthenticator.Mode mode) {
     id = Optional.of(node.id());
     Event event =
         Event.of("node-started")
@@ -29,7 +30,7 @@ final class LifecycleLog {
             .with("version", Release.VERSION)
             .with("name", node.members().self().name())
             .with("at", node.endpoint())
-            .with("security", securityMode)
+            .with("security", mode.name().toLowerCase(Locale.ROOT))
             .with("http", node.httpEndpoint().orElse("-"))
             .with("data", config.data().map(Object::toString).orElse("-"))
             .with("durability", config.durability().name().toLowerCase(Locale.ROOT))

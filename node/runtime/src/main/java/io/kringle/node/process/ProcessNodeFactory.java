@@ -21,7 +21,6 @@ import io.kringle.ring.Id;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,11 +77,6 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   /** Returns how long a commit takes, if the disk is slow. Thread-safe. */
   Optional<Duration> slowCommits() {
     return Optional.ofNullable(last).flatMap(ProcessNode::slowCommits);
-  }
-
-  /** Returns the effective value of {@code kringle.security.mode}. */
-  String securityMode() {
-    return security().mode().name().toLowerCase(Locale.ROOT);
   }
 
   NodeSecurity security() {

@@ -221,7 +221,7 @@ final class ProcessPlatform implements Platform {
 
   private void logStalledDisk() {
     if (instances.slowCommits().filter(HealthCheck::isStalled).isPresent()) {
-      Logs.get(ProcessPlatform.class).error(HealthCheck.STALLED_DISK);
+      LOG.error(HealthCheck.STALLED_DISK);
     }
   }
 
@@ -276,7 +276,7 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public void started(Kringle node) {
-    lifecycle.started(node, instances.securityMode());
+    lifecycle.started(node, instances.security().mode());
   }
 
   @Override

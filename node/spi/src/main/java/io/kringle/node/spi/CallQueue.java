@@ -39,7 +39,6 @@ public final class CallQueue extends FutureFactory {
 
   private final int limit;
   private final Executor loop;
-  private final CountingCompleter completions;
   private final Waiter waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
@@ -85,18 +84,7 @@ public final class CallQueue extends FutureFactory {
       Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
-    this(limit, loop, new CountingCompleter(callbacks), waiter, nanos, times);
-  }
-
-  private CallQueue(
-      int limit,
-      Executor loop,
-      CountingCompleter callbacks,
-      Waiter waiter,
-      LongSupplier nanos,
-      OperationTimers times) {
     super(callbacks);
-    this.completions = callbacks;
     this.limit = limit;
     this.loop = loop;
     this.waiter = new SetupGuard(waiter);
@@ -254,7 +242,7 @@ public final class CallQueue extends FutureFactory {
     QueuedCall<T> call = new QueuedCall<>(request, exception, demand);
     call.isKept = max == Integer.MAX_VALUE;
     // Slow callbacks must not take the room of leases, probes and clean-ups.
-    int undelivered = max == limit ? completions.waiting() : 0;
+    int undelivered = max == limit ? callbacks.waiting() : 0;
     if (waiting.incrementAndGet() > max - undelivered) {
       call.fail(
           KringleException.Kind.OVERLOADED,

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 
 /** Creates the futures that the methods of the Java API return. Thread-safe. */
 abstract class FutureFactory {
-  final Completer callbacks;
+  final CountingCompleter callbacks;
 
   FutureFactory(Completer callbacks) {
-    this.callbacks = callbacks;
+    this.callbacks = new CountingCompleter(callbacks);
   }
 
   abstract Waiter waiter();

@@ -56,18 +56,10 @@ public interface Lifecycle {
    *
    * @param forced whether to leave even if arcs then have too few replicas
    * @param within the timeout, after which the node stays
-   * @param done receives the number of replicas that no other node could take over, or the reason
-   *     why this node stays
-   */
-  default void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
-    leave(forced, within, Runnable::run, done);
-  }
-
-  /**
-   * Leaves the ring permanently, with a last chance to use it.
-   *
    * @param handedOver called when the records are handed over and leaving can no longer fail. The
    *     node stays in the ring until the argument is run, in a step of the node
+   * @param done receives the number of replicas that no other node could take over, or the reason
+   *     why this node stays
    */
   void leave(
       boolean forced,

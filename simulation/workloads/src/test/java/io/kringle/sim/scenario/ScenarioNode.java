@@ -164,7 +164,7 @@ final class ScenarioNode {
 
   /** Has the node leave for good: it ends once others keep all that it kept. */
   void leave() {
-    step(stack -> stack.lifecycle().leave(false, LEAVING, this::left));
+    step(stack -> stack.lifecycle().leave(false, LEAVING, Runnable::run, this::left));
   }
 
   private void left(Result<Integer> result) {

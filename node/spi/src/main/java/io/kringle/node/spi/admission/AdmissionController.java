@@ -206,8 +206,8 @@ public final class AdmissionController {
 
   private void advance(ServiceLoad load, List<Runnable> news) {
     long now = clock.nanos();
-    while (!load.line().isEmpty()) {
-      QueuedRequest first = load.line().first();
+    while (!load.line.isEmpty()) {
+      QueuedRequest first = load.line.first();
       if (first.isOverdue(now)) {
         load.timedOut();
         news.add(refuse(first));
@@ -263,11 +263,7 @@ public final class AdmissionController {
     ServiceLoad load = loads.computeIfAbsent(request.service(), none -> new ServiceLoad());
     QueuedRequest waiter =
         new QueuedRequest(
-            request,
-            load,
-            request.needs().isEmpty() ? load.line() : line,
-            arrivals++,
-            clock.nanos());
+            request, load, request.needs().isEmpty() ? load.line : line, arrivals++, clock.nanos());
     waiter.line.add(waiter);
     load.joined(request.needs());
     return waiter;
@@ -371,7 +367,7 @@ public final class AdmissionController {
       if (hasDeadline
           && !admitted.request.outlivesCaller()
           && allowed >= admitted.callTimeout / 2) {
-        admitted.load.limit().record(concurrency, took, allowed, now);
+        admitted.load.limit.record(concurrency, took, allowed, now);
       }
     }
   }

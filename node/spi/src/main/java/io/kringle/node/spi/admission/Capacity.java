@@ -50,13 +50,10 @@ public record Capacity(Map<String, Double> declared) {
   }
 
   private static double number(String setting, String text) {
-    Optional<Double> number =
-        text.matches("[0-9]{1,9}(\\.[0-9]{1,6})?")
-            ? Optional.of(Double.parseDouble(text))
-            : Optional.empty();
-    return number
-        .filter(amount -> amount > 0)
-        .orElseThrow(() -> invalid(setting, "a positive number", text));
+    if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,6})?") || Double.parseDouble(text) <= 0) {
+      throw invalid(setting, "a positive number", text);
+    }
+    return Double.parseDouble(text);
   }
 
   private static IllegalArgumentException invalid(String setting, String right, String text) {

@@ -22,19 +22,15 @@ final class ServiceLoad {
   private final Backlog backlog = new Backlog();
 
   /** The waiting requests that need no resources, and so compete with no other service. */
-  private final NavigableSet<QueuedRequest> line = QueuedRequest.newLine();
+  final NavigableSet<QueuedRequest> line = QueuedRequest.newLine();
 
-  private final AdaptiveLimit limit = new AdaptiveLimit();
+  final AdaptiveLimit limit = new AdaptiveLimit();
 
   private int threads;
   private boolean isQueue;
   private List<ResourceRequest> needs = List.of();
   private int running;
   private int waiting;
-
-  NavigableSet<QueuedRequest> line() {
-    return line;
-  }
 
   void joined(List<ResourceRequest> newNeeds) {
     if (isIdle()) {
@@ -78,10 +74,6 @@ final class ServiceLoad {
   void ended(long took) {
     running--;
     backlog.served(took);
-  }
-
-  AdaptiveLimit limit() {
-    return limit;
   }
 
   boolean isIdle() {
