@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderMemory {
   private static final long SMALL_BYTES = 32 * 1024;
   private static final String REMEDY =
-      "finish or delete queues, schedules, sagas, leases or blobs, raise the heap (-Xmx), or add"
-          + " nodes";
+      "finish or delete what is no longer needed, such as queues, schedules, sagas or blobs, raise"
+          + " the heap (-Xmx), or add nodes";
 
   /** Timers change states too, so all are measured again after this time. */
   private static final long MEASURE_NANOS = Duration.ofSeconds(1).toNanos();

@@ -130,6 +130,11 @@ public record ReplicationConfig(
     }
   }
 
+  /** Returns how often a leader should look for obsolete rows: four times in a tombstone's life. */
+  public Duration sweepInterval() {
+    return tombstoneAge.dividedBy(4);
+  }
+
   /** Returns a copy with another replication factor and other stop settings. */
   public ReplicationConfig with(int count, Stop way) {
     return new ReplicationConfig(

@@ -5,6 +5,7 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.MemberProgress;
@@ -109,9 +110,9 @@ public final class ArcHealthCheck {
     if (node.spaceLevel() != SpaceLevel.OK) {
       problems.add(self.brief() + " is out of space");
     }
-    if (group.replica.watermark().isRestoring()) {
+    if (group.replica.marks().isClosed()) {
       isServed = false;
-      problems.add("closed until the restore from a backup is finished");
+      problems.add(ArcMarks.WHY_CLOSED);
     }
   }
 

@@ -81,7 +81,7 @@ public final class Merges {
         merge.whole(),
         term,
         index,
-        left.watermark().mergedWith(right.watermark()),
+        left.marks().mergedWith(right.marks()),
         // With the later of both times, records might expire too soon.
         Math.min(left.clock.now(), right.clock.now()));
   }

@@ -226,7 +226,7 @@ public final class RaftGroup implements RoleTransitions {
 
   // Events.
 
-  /** Releases log entries, tombstones and expired data early if space is low. */
+  /** Releases log entries and obsolete rows early if space is low. */
   void reclaimSpace() {
     applier.trimLog(leadership().map(lead -> lead.members));
     leader().ifPresent(ArcLeader::reclaimSpace);

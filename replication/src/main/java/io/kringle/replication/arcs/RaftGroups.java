@@ -99,9 +99,9 @@ public final class RaftGroups {
     apart.add(group.replica.configurations.applied());
   }
 
-  /** Returns the number of replicas that are closed to clients by an unfinished restore. */
-  public int restoring() {
-    return (int) all().stream().filter(group -> group.replica.watermark().isRestoring()).count();
+  /** Returns the number of replicas that are closed to clients. */
+  public int countClosed() {
+    return (int) all().stream().filter(group -> group.replica.marks().isClosed()).count();
   }
 
   /** Returns the zones whose loss would make an arc led here unavailable, sorted. */

@@ -101,7 +101,7 @@ public final class ArcRestore {
       }
     }
     Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
-    if (!replica.watermark().after(entry).equals(replica.watermark())) {
+    if (!replica.marks().after(entry).equals(replica.marks())) {
       if (!replica.unapplied().allMatch(Entry::isDisposable)) {
         // A pending entry may add data, or change the mark.
         done.accept(new ClientMessage.Busy());
@@ -129,7 +129,7 @@ public final class ArcRestore {
     if (leader.isClosing()) {
       return false;
     }
-    return !replica.watermark().isRestoring() || lastRowAt > 0 || purge.advance();
+    return !replica.marks().isClosed() || lastRowAt > 0 || purge.advance();
   }
 
   /** Continues the verification, and returns the reply unless all ledgers are known to be whole. */
@@ -159,11 +159,11 @@ public final class ArcRestore {
   }
 
   private boolean hasMark(RestoreMark mark) {
-    return replica.watermark().restore().filter(mark::equals).isPresent();
+    return replica.marks().restore().filter(mark::equals).isPresent();
   }
 
   private Optional<String> obstacle(RestorePlan plan, Step step) {
-    Optional<RestoreMark> mark = replica.watermark().restore();
+    Optional<RestoreMark> mark = replica.marks().restore();
     if (step == Step.CANCEL
         || step == Step.RESERVE
         || mark.filter(each -> each.plan().equals(plan)).isPresent()) {
@@ -214,7 +214,7 @@ public final class ArcRestore {
     }
     if (!(RecordChecksum.open(replica.node.codec, stored.record()).orElse(null)
         instanceof StoredState state)) {
-      return Optional.of("topics, queues, leases or other state");
+      return Optional.of("topics, queues or other state of services");
     }
     return state.isIndexed() && !stored.key().startsWith(Names.INTERNAL)
         ? Optional.of("the key " + Names.abbreviate(stored.key()))

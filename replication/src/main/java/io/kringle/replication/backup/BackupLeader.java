@@ -29,14 +29,14 @@ public final class BackupLeader implements LeaderDuty, RecordInterceptor {
     this.replica = leader.replica;
     this.pause = new DecisionPause(replica.node.world, replica::range);
     this.restore = new ArcRestore(leader, handlers);
-    this.wasRestoring = replica.watermark().isRestoring();
+    this.wasRestoring = replica.marks().isClosed();
     leader.duty(RecordLeader.class).intercept(this);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
   void snapshot(
       Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
-    ReadQueue.Read request = leader.unlessRestoring(reply -> reply.accept(read.apply(replica)));
+    ReadQueue.Read request = leader.unlessClosed(reply -> reply.accept(read.apply(replica)));
     leader.inAnyOrder(0, rows, () -> leader.readIndex(request, done), done);
   }
 
@@ -78,7 +78,7 @@ public final class BackupLeader implements LeaderDuty, RecordInterceptor {
 
   @Override
   public void replied(Effects effects) {
-    if (wasRestoring != replica.watermark().isRestoring()) {
+    if (wasRestoring != replica.marks().isClosed()) {
       wasRestoring = !wasRestoring;
       leader.reset();
     }

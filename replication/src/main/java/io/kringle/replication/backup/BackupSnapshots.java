@@ -146,7 +146,7 @@ public final class BackupSnapshots {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     of(request.backup()).forEach(Snapshot::close);
-    if (replica.watermark().hasTransactions()) {
+    if (replica.marks().hasTransactions()) {
       return new CutMessage.CutRequired();
     }
     if (isFull(request.backup())) {

@@ -8,10 +8,10 @@ import io.kringle.replication.Epochs;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -92,12 +92,11 @@ public final class EmptyArcs {
     Configuration alone =
         new Configuration(
             range.from(), range.to(), first, List.of(node.self()), List.of(), Optional.of(fence));
-    TombstoneWatermark watermark =
-        new TombstoneWatermark(0, epochs.version(), Optional.empty(), epochs, false);
+    ArcMarks marks = new ArcMarks(0, epochs.version(), Optional.empty(), epochs, false);
 
     LOG.warn("Declaring the key range {} empty, because it has lost all its replicas", range);
     node.dataReplaced(range);
-    node.replicas.begin(request.arc(), ArcMeta.startingAt(alone, first, first, watermark, 0), true);
+    node.replicas.begin(request.arc(), ArcMeta.startingAt(alone, first, first, marks, 0), true);
     node.counters.recovered++;
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.replication.backup;
 
 import io.kringle.replication.Reads;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
@@ -8,7 +9,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.raft.AppliedState;
 import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.StateMachine;
@@ -40,7 +40,7 @@ final class RestoreMachine implements StateMachine {
           .map(row -> store(index, row, restore.mergedFrom()))
           .orElse(true);
     } else if (entry instanceof Entry.MarkRestore mark) {
-      state.moveWatermark(state.watermark().after(mark));
+      state.setMarks(state.marks().after(mark));
     }
     return true;
   }
@@ -59,9 +59,9 @@ final class RestoreMachine implements StateMachine {
   private boolean store(long index, BackupMessage.Row row, long mergedFrom) {
     Id id = row.id();
     if (row.value() instanceof StoredState restored) {
-      TombstoneWatermark watermark = state.watermark();
+      ArcMarks marks = state.marks();
       Optional<StoredState> found =
-          buffer.find(StoredState.class, id, row.key()).or(StoredState.absent(watermark));
+          buffer.find(StoredState.class, id, row.key()).or(StoredState.absent(marks));
       found
           .filter(before -> before.index() < index)
           .ifPresent(
@@ -70,7 +70,7 @@ final class RestoreMachine implements StateMachine {
                       id,
                       row.key(),
                       before,
-                      before.replacedBy(index, restored, mergedFrom, watermark)));
+                      before.replacedBy(index, restored, mergedFrom, marks)));
       return found.isPresent();
     }
     if (row.value() instanceof Stored.CollectionItem item) {

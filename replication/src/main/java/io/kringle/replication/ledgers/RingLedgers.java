@@ -160,7 +160,7 @@ public final class RingLedgers implements Ledgers {
   public Optional<Page> readLocal(Id ledger, long after) {
     return server
         .replica(ledger)
-        .filter(here -> !here.watermark().isRestoring())
+        .filter(here -> !here.marks().isClosed())
         .flatMap(here -> new LedgerReader(here).page(ledger, after));
   }
 

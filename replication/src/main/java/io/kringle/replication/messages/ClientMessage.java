@@ -82,6 +82,20 @@ public interface ClientMessage extends Message {
     boolean isTransient();
   }
 
+  /** Rejects a request without effect while its data is unavailable. The sender retries. */
+  interface Blocked extends Reply {
+    /** Returns the reply of an arc that is closed to clients. */
+    static Blocked ofClosedArc() {
+      return new Restoring();
+    }
+
+    /** Returns what the caller learns if the data stays unavailable. */
+    Failure failure();
+
+    /** Whether a leader lets a request wait for the data before it sends this reply. */
+    boolean followsWait();
+  }
+
   /** The reply to one write or one appended item. */
   sealed interface MutationReply extends Reply
       permits DataReply.WriteReply,
@@ -174,7 +188,20 @@ public interface ClientMessage extends Message {
   record Busy() implements MutationReply {}
 
   /** Rejects a request without effect, because a transaction holds its key. */
-  record Locked() implements MutationReply {}
+  record Locked() implements MutationReply, Blocked {
+    @Override
+    public Failure failure() {
+      return Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "a transaction holds the key, and may be waiting for a range without a leader; retry"
+              + " later");
+    }
+
+    @Override
+    public boolean followsWait() {
+      return true;
+    }
+  }
 
   /** Rejects a write without effect for lack of space; {@code message} names the limit. */
   record OutOfSpace(String message) implements MutationReply {}
@@ -183,7 +210,20 @@ public interface ClientMessage extends Message {
   record NoMajority() implements MutationReply {}
 
   /** Rejects a request without effect, because the arc is being restored from a backup. */
-  record Restoring() implements MutationReply {}
+  record Restoring() implements MutationReply, Blocked {
+    @Override
+    public Failure failure() {
+      return Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "the ring is being restored from a backup; wait for the restore, or repeat it if it was"
+              + " interrupted");
+    }
+
+    @Override
+    public boolean followsWait() {
+      return false;
+    }
+  }
 
   /**
    * Rejects a write without effect, because after many later writes the record cannot tell whether

@@ -3,11 +3,11 @@ package io.kringle.replication.messages;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
    *
    * @param restart whether to discard a partial snapshot; otherwise the transfer may resume it
    * @param index the log continues after this index
-   * @param configuration as of {@code index}, like the splits, the watermark and the arc's time
+   * @param configuration as of {@code index}, like the splits, the marks and the arc's time
    */
   record InstallSnapshot(
       long arc,
@@ -30,7 +30,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       long indexTerm,
       Configuration configuration,
       List<PastSplit> splits,
-      TombstoneWatermark watermark,
+      ArcMarks marks,
       long time)
       implements SnapshotMessage {
     public InstallSnapshot {

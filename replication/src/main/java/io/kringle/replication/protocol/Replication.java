@@ -41,11 +41,11 @@ import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.RemovedReplica;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
@@ -185,7 +185,7 @@ public final class Replication {
           "cannot bootstrap a new ring: this node already has replicas");
     }
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
-    ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, TombstoneWatermark.NONE, 0);
+    ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, ArcMarks.NONE, 0);
     adopt(FIRST_ARC, meta).election.campaignNow();
   }
 
@@ -440,7 +440,7 @@ public final class Replication {
         node.counters.damaged,
         node.counters.recovered,
         subjects.backupServer.openSnapshots(),
-        groups.restoring(),
+        groups.countClosed(),
         groups.criticalZones(),
         node.space(),
         node.pressure.total());

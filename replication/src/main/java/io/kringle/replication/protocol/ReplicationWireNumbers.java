@@ -22,6 +22,7 @@ import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.Configuration;
@@ -42,7 +43,6 @@ import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.service.collections.CollectionMessage;
 import io.kringle.replication.transactions.TransactionMessage;
@@ -79,7 +79,7 @@ public final class ReplicationWireNumbers {
         .add(111, MemberMessage.Removed.class)
         .add(112, MemberMessage.Leave.class)
         .addCarried(113, PastSplit.class)
-        .addCarried(114, TombstoneWatermark.class)
+        .addCarried(114, ArcMarks.class)
         .add(115, Configuration.class)
         .addCarried(116, ArcMeta.class)
         .addCarried(117, Entry.Noop.class)

@@ -2,8 +2,8 @@ package io.kringle.replication.raft;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import java.util.ArrayList;
@@ -16,16 +16,16 @@ public final class AppliedState {
   public final WriteBuffer rows;
 
   private final List<StateMachine> machines = new ArrayList<>();
-  private TombstoneWatermark watermark;
-  private boolean hasWatermarkMoved;
+  private ArcMarks marks;
+  private boolean haveMarksChanged;
 
   public AppliedState(
       ArcStorage storage,
       Codec codec,
-      TombstoneWatermark watermark,
+      ArcMarks marks,
       List<Function<AppliedState, StateMachine>> factories) {
     this.rows = new WriteBuffer(storage, codec);
-    this.watermark = watermark;
+    this.marks = marks;
     factories.forEach(factory -> machines.add(factory.apply(this)));
   }
 
@@ -39,26 +39,26 @@ public final class AppliedState {
     throw new IllegalStateException(type.getSimpleName() + " is not registered");
   }
 
-  public TombstoneWatermark watermark() {
-    return watermark;
+  public ArcMarks marks() {
+    return marks;
   }
 
-  /** Sets the watermark, which is stored with the replica's metadata. */
-  public void moveWatermark(TombstoneWatermark to) {
-    watermark = to;
-    hasWatermarkMoved = true;
+  /** Sets the marks, which are stored with the replica's metadata. */
+  public void setMarks(ArcMarks to) {
+    marks = to;
+    haveMarksChanged = true;
   }
 
-  /** Returns whether the watermark has moved since the last call. */
-  boolean pollWatermarkMoved() {
-    boolean hasMoved = hasWatermarkMoved;
-    hasWatermarkMoved = false;
-    return hasMoved;
+  /** Returns whether the marks have changed since the last call. */
+  boolean pollMarksChanged() {
+    boolean haveChanged = haveMarksChanged;
+    haveMarksChanged = false;
+    return haveChanged;
   }
 
-  /** Starts over with the watermark of a snapshot. */
-  void reset(TombstoneWatermark ofSnapshot) {
-    watermark = ofSnapshot;
+  /** Starts over with the marks of a snapshot. */
+  void reset(ArcMarks ofSnapshot) {
+    marks = ofSnapshot;
     rows.clear();
   }
 

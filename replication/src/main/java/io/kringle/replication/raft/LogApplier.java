@@ -151,7 +151,7 @@ public final class LogApplier {
       return true;
     }
     boolean isIntact = state.apply(index, entry, replica.range(), effects);
-    if (state.pollWatermarkMoved()) {
+    if (state.pollMarksChanged()) {
       replica.metaChanged();
     }
     if (!isIntact) {
@@ -206,8 +206,7 @@ public final class LogApplier {
     ArcMeta half =
         isLost
             ? ArcMeta.awaitingSnapshot(other, split.term())
-            : ArcMeta.startingAt(
-                other, split.term(), index, state.watermark(), replica.clock.now());
+            : ArcMeta.startingAt(other, split.term(), index, state.marks(), replica.clock.now());
     replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);

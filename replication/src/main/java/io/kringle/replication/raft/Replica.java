@@ -8,12 +8,12 @@ import io.kringle.replication.context.Journal;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
@@ -88,7 +88,7 @@ public final class Replica implements Journal.Writer {
     this.splits = new PastSplits(meta.splits());
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
-    this.state = new AppliedState(node.storage, node.codec, meta.watermark(), machines);
+    this.state = new AppliedState(node.storage, node.codec, meta.marks(), machines);
     this.loader = new EntryLoader(this, owner::loaded);
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
@@ -119,7 +119,7 @@ public final class Replica implements Journal.Writer {
         installing,
         cursor,
         splits.all(),
-        state.watermark(),
+        state.marks(),
         clock.checkpoint());
   }
 
@@ -271,8 +271,8 @@ public final class Replica implements Journal.Writer {
 
   // The records.
 
-  public TombstoneWatermark watermark() {
-    return state.watermark();
+  public ArcMarks marks() {
+    return state.marks();
   }
 
   /** Whether no record follows a chunk of a scan. */
@@ -283,16 +283,14 @@ public final class Replica implements Journal.Writer {
             .isEmpty();
   }
 
-  /** Returns how often the arc may have lost committed changes; a restore counts several times. */
+  /** Returns how often the arc may have lost committed changes. */
   public int recoveries() {
-    int recovered = RecoveryFence.recoveries(generation());
-    return recovered + watermark().inheritedRecoveries();
+    return marks().recoveries(RecoveryFence.recoveries(generation()));
   }
 
   /** Returns the highest epochs that this arc has reached, or that another has reserved. */
   public Epochs epochs() {
-    return new Epochs(Math.max(0, watermark().lastVersion(0)), recoveries())
-        .max(watermark().reserved());
+    return marks().epochs(RecoveryFence.recoveries(generation()));
   }
 
   /** Whether the replica is waiting for the rest of a snapshot. */
@@ -315,7 +313,7 @@ public final class Replica implements Journal.Writer {
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();
     commit = offer.index();
-    state.reset(offer.watermark());
+    state.reset(offer.marks());
   }
 
   public void installedTo(String key) {

@@ -71,7 +71,7 @@ final class AlarmQueue {
   }
 
   private void run() {
-    if (!leadership.mayPropose() || replica.watermark().isRestoring()) {
+    if (!leadership.mayPropose() || replica.marks().isClosed()) {
       schedule(MIN_RETRY_MILLIS);
       return;
     }

@@ -57,14 +57,14 @@ public final class RecordLeader implements LeaderDuty {
     ReadQueue.Read request = reply -> reader.read(id, read.key(), reply);
     // The operator's access token must stay readable during a restore.
     ReadQueue.Read checked =
-        read.key().startsWith(Names.INTERNAL) ? request : leader.unlessRestoring(request);
+        read.key().startsWith(Names.INTERNAL) ? request : leader.unlessClosed(request);
     leader.inOrder(
         id, read.bytes(), Reads.record(id, read.key()), () -> leader.confirm(checked, done), done);
   }
 
   void readAttached(RecordMessage.ReadAttached read, Consumer<ClientMessage.Reply> done) {
     Id id = Id.ofKey(read.key());
-    ReadQueue.Read request = leader.unlessRestoring(reply -> reader.readAttached(id, read, reply));
+    ReadQueue.Read request = leader.unlessClosed(reply -> reader.readAttached(id, read, reply));
     leader.inOrder(
         id,
         read.key().length(),

@@ -8,11 +8,11 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.raft.AppliedState;
 import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.Replica;
@@ -38,16 +38,16 @@ public final class RecordMachine implements StateMachine {
   private final WriteBuffer buffer;
   private final List<Listener> listeners;
 
-  /** The state of a key without a record, under the watermark {@code absentUnder}. */
+  /** The state of a key without a record, under the marks {@code absentUnder}. */
   private StoredState absent;
 
-  private TombstoneWatermark absentUnder;
+  private ArcMarks absentUnder;
 
   public RecordMachine(AppliedState applied, List<Listener> listeners) {
     this.applied = applied;
     this.buffer = applied.rows;
     this.listeners = listeners;
-    this.absentUnder = applied.watermark();
+    this.absentUnder = applied.marks();
     this.absent = StoredState.absent(absentUnder);
   }
 
@@ -56,8 +56,8 @@ public final class RecordMachine implements StateMachine {
   }
 
   private StoredState absent() {
-    if (!absentUnder.equals(applied.watermark())) {
-      absentUnder = applied.watermark();
+    if (!absentUnder.equals(applied.marks())) {
+      absentUnder = applied.marks();
       absent = StoredState.absent(absentUnder);
     }
     return absent;
@@ -113,8 +113,8 @@ public final class RecordMachine implements StateMachine {
    */
   private Optional<ClientMessage.Reply> apply(long index, Entry.Put put, Arc arc) {
     boolean needsCut = put.write().is(Edit.Prepare.class) || put.write().is(Edit.Attach.class);
-    if (needsCut && !applied.watermark().hasTransactions()) {
-      applied.moveWatermark(applied.watermark().withTransactions());
+    if (needsCut && !applied.marks().hasTransactions()) {
+      applied.setMarks(applied.marks().withTransactions());
     }
     String key = put.write().key();
     Id id = Id.ofKey(key);
@@ -136,7 +136,7 @@ public final class RecordMachine implements StateMachine {
       return new ClientMessage.Locked();
     }
     StoredState before = state.asOf(put.time(), index);
-    WriteOutcome outcome = before.evaluate(put.write(), applied.watermark());
+    WriteOutcome outcome = before.evaluate(put.write(), applied.marks());
     buffer.replace(id, put.write().key(), state, before.after(index, put, outcome));
     return new DataReply.WriteReply(outcome, index);
   }
@@ -157,7 +157,7 @@ public final class RecordMachine implements StateMachine {
 
   private void apply(long index, Entry.Collect collect, Arc arc) {
     for (Entry.Tombstone tombstone : collect.tombstones()) {
-      applied.moveWatermark(applied.watermark().raisedBy(tombstone));
+      applied.setMarks(applied.marks().raisedBy(tombstone));
       Id id = Id.ofKey(tombstone.key());
       if (!isRecordKey(arc, id, tombstone.key())) {
         continue;

@@ -136,7 +136,7 @@ public final class RecordServer {
   private Optional<Versioned> stored(Id id, String key) {
     return groups
         .at(id)
-        .filter(group -> group.consistency.holds() && !group.replica.watermark().isRestoring())
+        .filter(group -> group.consistency.holds() && !group.replica.marks().isClosed())
         .map(group -> group.replica)
         .flatMap(
             here ->

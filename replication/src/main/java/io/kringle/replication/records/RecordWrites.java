@@ -75,7 +75,7 @@ public final class RecordWrites {
                 + fenced.fence()
                 + ", which is newer than "
                 + write.token()
-                + "; stop writing, and acquire the lease again")
+                + "; stop writing, and obtain a new fencing token")
         : Result.ok(outcome);
   }
 }

@@ -26,7 +26,7 @@ public final class ClientOperation extends Deadline {
   private static final long MAX_BACK_OFF_MILLIS = 200;
 
   /**
-   * A write that was rejected for lack of space, or during a restore, is not retried with less time
+   * A write that was rejected for lack of space, or by a closed arc, is not retried with less time
    * left than this. A retry that is in flight at the deadline would turn a definite failure into an
    * unknown outcome.
    */
@@ -36,18 +36,6 @@ public final class ClientOperation extends Deadline {
       Failure.of(
           Failure.Kind.UNAVAILABLE,
           "the key's range has no leader that can reach a majority of its replicas");
-
-  private static final Failure RESTORING =
-      Failure.of(
-          Failure.Kind.UNAVAILABLE,
-          "the ring is being restored from a backup; wait for the restore, or repeat it if it was"
-              + " interrupted");
-
-  private static final Failure LOCKED =
-      Failure.of(
-          Failure.Kind.UNAVAILABLE,
-          "a transaction holds the key, and may be waiting for a range without a leader; retry"
-              + " later");
 
   private final OperationClient client;
   private final ReplicationContext node;
@@ -67,6 +55,10 @@ public final class ClientOperation extends Deadline {
   private Optional<Id> unreachable = Optional.empty();
   private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
+
+  /** Whether the last reply was {@link ClientMessage.Blocked}, which also a reader is told. */
+  private boolean isBlocked;
+
   private int backOffs;
   private long sentAt;
 
@@ -188,6 +180,7 @@ public final class ClientOperation extends Deadline {
     }
     sent = false;
     refusal = NO_LEADER;
+    isBlocked = reply instanceof ClientMessage.Blocked;
     if (reply instanceof ClientMessage.NotLeader elsewhere) {
       client.leaders.forget(id);
       take(elsewhere);
@@ -205,10 +198,8 @@ public final class ClientOperation extends Deadline {
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
       refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
-    } else if (reply instanceof ClientMessage.Restoring) {
-      refused(RESTORING);
-    } else if (reply instanceof ClientMessage.Locked) {
-      locked();
+    } else if (reply instanceof ClientMessage.Blocked blocked) {
+      onBlocked(blocked);
     } else if (reply instanceof ClientMessage.Rejection rejected) {
       rejected(rejected);
     } else if (reply instanceof ClientMessage.NoMajority) {
@@ -242,15 +233,16 @@ public final class ClientOperation extends Deadline {
   }
 
   /** The leader may hold the next attempt, so a write without enough time left ends now. */
-  private void locked() {
-    if (node.world.now() - sentAt >= Duration.ofMillis(MAX_BACK_OFF_MILLIS).toNanos()) {
+  private void onBlocked(ClientMessage.Blocked reply) {
+    if (reply.followsWait()
+        && node.world.now() - sentAt >= Duration.ofMillis(MAX_BACK_OFF_MILLIS).toNanos()) {
       // The leader has done the waiting, and a longer pause would forfeit the place in line.
       backOffs = 0;
     }
-    if (request instanceof ClientMessage.Mutation) {
-      refused(LOCKED);
+    if (request instanceof ClientMessage.Mutation || !reply.followsWait()) {
+      refused(reply.failure());
     } else {
-      refusal = LOCKED;
+      refusal = reply.failure();
       backOff();
     }
   }
@@ -342,8 +334,7 @@ public final class ClientOperation extends Deadline {
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
-      Failure reason =
-          mutation || refusal.equals(RESTORING) || refusal.equals(LOCKED) ? refusal : NO_LEADER;
+      Failure reason = mutation || isBlocked ? refusal : NO_LEADER;
       // A client that is cut off cannot know whether the range has a leader.
       String cause =
           reason.equals(NO_LEADER)

@@ -63,7 +63,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
     boolean hasTurn = request.turn().isPresent();
     request.turn().ifPresent(turn -> tickets.requested(turn.ticket()));
-    ReadQueue.Read read = leader.unlessRestoring(reply -> read(id, key, until, hasTurn, reply));
+    ReadQueue.Read read = leader.unlessClosed(reply -> read(id, key, until, hasTurn, reply));
     Runnable start =
         hasTurn
             ? () ->
@@ -94,7 +94,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   void validate(TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
     String key = request.key();
     Id id = Id.ofKey(key);
-    ReadQueue.Read check = leader.unlessRestoring(reply -> check(id, request, reply));
+    ReadQueue.Read check = leader.unlessClosed(reply -> check(id, request, reply));
     Consumer<ClientMessage.Reply> endTurn =
         reply -> {
           turns.release(key, request.turn());

@@ -158,7 +158,7 @@ final class RecordChanges {
   Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
-    boolean mayMiss = !request.exact() && after > 0 && after < replica.watermark().index();
+    boolean mayMiss = !request.exact() && after > 0 && after < replica.marks().purgedIndex();
     boolean isUnplaced = after == WatchMessage.WatchRequest.FROM_NOW && request.lagMillis() > 0;
     // An index from the future stems from a log that a forced recovery has discarded.
     if (mayMiss || isUnplaced || after > replica.applied()) {
@@ -191,7 +191,7 @@ final class RecordChanges {
         .read(arc.from(), request.text())
         .map(
             state -> {
-              boolean mayBeGone = state.version() == 0 && after < replica.watermark().index();
+              boolean mayBeGone = state.version() == 0 && after < replica.marks().purgedIndex();
               boolean isNews = after == 0 || state.changed() > after || mayBeGone;
               List<WatchMessage.Change> changes =
                   isNews ? List.of(change(request.text(), state, request)) : List.of();

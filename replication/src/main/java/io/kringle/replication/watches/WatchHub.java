@@ -181,7 +181,7 @@ public final class WatchHub {
     long after = request.after();
     boolean isOld =
         after <= WatchMessage.WatchRequest.LOG_START
-            || after < Math.max(replica.watermark().index(), replica.applied() - OLD_ENTRIES);
+            || after < Math.max(replica.marks().purgedIndex(), replica.applied() - OLD_ENTRIES);
     if (request.exact() || request.lagMillis() == 0 || after == 0 || !isOld) {
       return request;
     }

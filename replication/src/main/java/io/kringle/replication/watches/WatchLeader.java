@@ -30,7 +30,7 @@ final class WatchLeader implements LeaderDuty {
 
   void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     Id sender = replica.node.callers.sender();
-    ReadQueue.Read poll = leader.unlessRestoring(reply -> watches.handle(sender, request, reply));
+    ReadQueue.Read poll = leader.unlessClosed(reply -> watches.handle(sender, request, reply));
     Reads rows = from -> watches.dryRun(from, request);
     if (request.exact()) {
       leader.inOrder(
@@ -44,13 +44,12 @@ final class WatchLeader implements LeaderDuty {
     if (request.isSurvey()) {
       ArcSurvey survey = new ArcSurvey(replica, history, request);
       ReadQueue.Read read =
-          leader.unlessRestoring(reply -> reply.accept(survey.answer(replica.node.storage)));
+          leader.unlessClosed(reply -> reply.accept(survey.answer(replica.node.storage)));
       int bytes = request.prefixes().stream().mapToInt(String::length).sum();
       leader.inAnyOrder(bytes, survey::answer, () -> leader.readIndex(read, done), done);
     } else {
       leader.readIndex(
-          leader.unlessRestoring(
-              reply -> hints.report(request, leader.leadership.ownStart(), reply)),
+          leader.unlessClosed(reply -> hints.report(request, leader.leadership.ownStart(), reply)),
           done);
     }
   }

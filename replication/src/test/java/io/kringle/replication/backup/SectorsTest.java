@@ -39,9 +39,9 @@ final class SectorsTest {
   @Test
   void aRestoreClosesAndOpensEveryArc() {
     assertThat(Outcomes.valueOf(ring.begin(Operator.PLAN))).isTrue();
-    assertThat(ring.cluster().leaders()).allMatch(arc -> arc.replica.watermark().isRestoring());
+    assertThat(ring.cluster().leaders()).allMatch(arc -> arc.replica.marks().isClosed());
 
     Outcomes.valueOf(ring.finish(Operator.PLAN));
-    assertThat(ring.cluster().leaders()).noneMatch(arc -> arc.replica.watermark().isRestoring());
+    assertThat(ring.cluster().leaders()).noneMatch(arc -> arc.replica.marks().isClosed());
   }
 }

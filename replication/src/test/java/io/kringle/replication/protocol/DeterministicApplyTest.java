@@ -9,12 +9,12 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import io.kringle.replication.ledgers.LedgerMachine;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.raft.AppliedState;
 import io.kringle.replication.raft.ArcClock;
 import io.kringle.replication.raft.Effects;
@@ -85,7 +85,7 @@ final class DeterministicApplyTest {
           new AppliedState(
               storage.get(0),
               codec,
-              TombstoneWatermark.NONE,
+              ArcMarks.NONE,
               List.of(applied -> new RecordMachine(applied, List.of()), LedgerMachine::new));
     }
 
@@ -97,7 +97,7 @@ final class DeterministicApplyTest {
       ArcStorage.Batch batch = storage.get(0).batch();
       state.drain(batch, configuration.arc(), effects);
       storage.get(0).commit(batch, committed -> {});
-      return effects.outcomes() + " " + state.watermark() + " " + clocks.get(0).checkpoint();
+      return effects.outcomes() + " " + state.marks() + " " + clocks.get(0).checkpoint();
     }
 
     List<ArcStorage.StoredRecord> records() {

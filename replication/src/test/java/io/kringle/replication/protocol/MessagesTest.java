@@ -21,9 +21,9 @@ import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.service.collections.CollectionMessage;
 import io.kringle.replication.transactions.TransactionMessage;
@@ -80,8 +80,8 @@ final class MessagesTest {
           List.of(),
           Id.class,
           Id.ZERO,
-          TombstoneWatermark.class,
-          TombstoneWatermark.NONE,
+          ArcMarks.class,
+          ArcMarks.NONE,
           Optional.class,
           Optional.empty(),
           RecoveryFence.class,

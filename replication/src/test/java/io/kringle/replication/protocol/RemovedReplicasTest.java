@@ -9,8 +9,8 @@ import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ class RemovedReplicasTest {
         then.term(),
         configuration,
         List.of(),
-        TombstoneWatermark.NONE,
+        ArcMarks.NONE,
         0);
   }
 

@@ -24,13 +24,13 @@ import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -282,7 +282,7 @@ final class SenderVerificationTest {
         term,
         configuration,
         List.of(),
-        TombstoneWatermark.NONE,
+        ArcMarks.NONE,
         0);
   }
 
@@ -467,7 +467,7 @@ final class SenderVerificationTest {
             false,
             Optional.empty(),
             List.of(),
-            now.watermark(),
+            now.marks(),
             now.time());
 
     ReplicationContext node = group.replica.node;

@@ -4,13 +4,13 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.context.ManualWorld;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.replication.protocol.FakeRing;
@@ -87,7 +87,7 @@ public final class ReplicaFixture
         false,
         Optional.empty(),
         List.of(),
-        TombstoneWatermark.NONE,
+        ArcMarks.NONE,
         0);
   }
 

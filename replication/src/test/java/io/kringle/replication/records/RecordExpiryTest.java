@@ -257,9 +257,9 @@ final class RecordExpiryTest {
             .filter(each -> each.replica.range().contains(Id.ofKey("k")))
             .findFirst()
             .orElseThrow();
-    assertThat(group.replica.watermark().version()).isEqualTo(2);
-    StoredState absent = StoredState.absent(group.replica.watermark());
-    assertThat(absent.mayForget(group.replica.watermark().index() - 1)).isTrue();
+    assertThat(group.replica.marks().purgedVersion()).isEqualTo(2);
+    StoredState absent = StoredState.absent(group.replica.marks());
+    assertThat(absent.mayForget(group.replica.marks().purgedIndex() - 1)).isTrue();
     assertThat(absent.mayForget(group.replica.applied())).isFalse();
   }
 

@@ -7,10 +7,10 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Write;
 import io.kringle.replication.context.ManualWorld;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.replication.raft.AppliedState;
@@ -31,7 +31,7 @@ final class RecordMachineTest {
       new AppliedState(
           storage,
           Cluster.codec(),
-          TombstoneWatermark.NONE,
+          ArcMarks.NONE,
           List.of(applied -> new RecordMachine(applied, List.of())));
   private final RecordMachine machine = state.machine(RecordMachine.class);
   private final Effects effects = new Effects(bytes -> {});

@@ -224,7 +224,7 @@ final class WatchTest {
     cluster.run(SOON);
     assertThat(here.delete("k")).isInstanceOf(Result.Ok.class);
     cluster.run(AGE.multipliedBy(3));
-    assertThat(leaderOf("k").replica.watermark().version()).isEqualTo(2);
+    assertThat(leaderOf("k").replica.marks().purgedVersion()).isEqualTo(2);
     cluster.heal();
     cluster.run(Duration.ofSeconds(20));
     assertThat(ofAll.resets).isPositive();

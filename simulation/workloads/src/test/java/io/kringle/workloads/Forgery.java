@@ -7,10 +7,10 @@ import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
-import io.kringle.replication.messages.stored.TombstoneWatermark;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Codec;
@@ -63,7 +63,7 @@ public final class Forgery {
         offer.indexTerm(),
         offer.configuration(),
         offer.splits(),
-        TombstoneWatermark.NONE,
+        ArcMarks.NONE,
         offer.time());
   }
 

@@ -125,7 +125,12 @@ final class ArchitectureTest {
   private static final String TYPES_OF_SUBJECTS =
       "io[.]kringle[.]replication[.](Records|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
           + "|CollectionKind|CommandId|Suspen.*"
-          + "|messages[.](DataReply|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
+          + "|messages[.](DataReply|ClientMessage[$](Locked|Restoring)|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
+
+  /** The members of shared types that concern one subject. */
+  private static final String MEMBERS_OF_SUBJECTS =
+      ".*[.](ArcMarks[.](?!isClosed|WHY_CLOSED|recoveries|epochs|mergedWith)"
+          + "|ReplicationConfig[.]tombstoneAge).*";
 
   private static final ArchRule THE_CORE_KNOWS_NO_SUBJECT =
       noClasses()
@@ -137,7 +142,12 @@ final class ArchitectureTest {
                   .or(
                       DescribedPredicate.describe(
                           "belong to a subject",
-                          type -> type.getName().matches(TYPES_OF_SUBJECTS))));
+                          type -> type.getName().matches(TYPES_OF_SUBJECTS))))
+          .orShould()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "reads a subject's part of the marks or the settings",
+                  access -> access.getTarget().getFullName().matches(MEMBERS_OF_SUBJECTS)));
 
   /** Other modules send and receive the messages of subjects, and use nothing else of them. */
   private static final ArchRule REPLICATION_KEEPS_ITS_INTERNALS =
@@ -202,10 +212,16 @@ final class ArchitectureTest {
 
     assertThat(
             THE_CORE_KNOWS_NO_SUBJECT.evaluate(broken).getFailureReport().getDetails().toString())
-        .contains("RecordLeader", "Ledgers", "Entry$Put", "CollectionKind");
+        .contains(
+            "RecordLeader",
+            "Ledgers",
+            "Entry$Put",
+            "CollectionKind",
+            "ClientMessage$Locked",
+            "ArcMarks.hasTransactions");
     String source = RequestsThatKnowSubjects.class.getName().replace('.', '/') + ".java";
     assertThat(FeatureNames.in(Checkout.root().resolve("tools/checks/src/test/java/" + source)))
-        .containsExactly("near cache", "lease", "caches", "leases");
+        .containsExactly("near cache", "lease", "caches", "leases", "lease");
   }
 
   @Test

@@ -8,10 +8,7 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/**
- * Finds the features caches and leases in the identifiers and comments of a source file. Strings
- * are exempt, because an error tells the user what to do in the user's terms.
- */
+/** Finds the features caches and leases in the identifiers, comments and strings of a file. */
 final class FeatureNames {
 
   /** "Cache" alone is the general technique. */
@@ -27,7 +24,6 @@ final class FeatureNames {
   static List<String> in(Path file) throws IOException {
     String words =
         Files.readString(file)
-            .replaceAll("\"[^\"\\n]*\"", "")
             .replaceAll("(?<=[a-z])(?=[A-Z])|[\\s*_]+", " ")
             .toLowerCase(Locale.ROOT);
     boolean hasReadLease = READ_LEASE.matcher(file.toString()).matches();

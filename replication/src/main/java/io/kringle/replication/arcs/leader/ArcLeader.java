@@ -81,9 +81,9 @@ public final class ArcLeader {
     return leadership.isSettled() && !isClosed();
   }
 
-  /** Whether the arc is closed to clients for a restore, or an entry that closes it is pending. */
+  /** Whether the arc is closed to clients, or an entry that closes it is pending. */
   public boolean isClosed() {
-    return replica.watermark().isRestoring() || isClosing();
+    return replica.marks().isClosed() || isClosing();
   }
 
   /** Whether an entry that closes the arc is pending. */
@@ -135,7 +135,7 @@ public final class ArcLeader {
   /** Runs a write once this leader may propose it, or else replies. */
   public void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
     if (isClosed()) {
-      done.accept(new ClientMessage.Restoring());
+      done.accept(ClientMessage.Blocked.ofClosedArc());
     } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
@@ -146,10 +146,10 @@ public final class ArcLeader {
   }
 
   /** Returns a read that is rejected while the arc is closed. */
-  public ReadQueue.Read unlessRestoring(ReadQueue.Read request) {
+  public ReadQueue.Read unlessClosed(ReadQueue.Read request) {
     return reply -> {
       if (isClosed()) {
-        reply.accept(new ClientMessage.Restoring());
+        reply.accept(ClientMessage.Blocked.ofClosedArc());
       } else {
         request.answer(reply);
       }
@@ -205,12 +205,12 @@ public final class ArcLeader {
   /** Serves a linearizable read of any rows. */
   public void readMany(
       int bytes, Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
-    inAnyOrder(bytes, rows, () -> confirm(unlessRestoring(request), done), done);
+    inAnyOrder(bytes, rows, () -> confirm(unlessClosed(request), done), done);
   }
 
   /** Continues a read for which leadership has been confirmed. */
   public void readApplied(Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
-    inAnyOrder(0, rows, () -> unlessRestoring(request).answer(done), done);
+    inAnyOrder(0, rows, () -> unlessClosed(request).answer(done), done);
   }
 
   private Reads inTerm(Reads rows) {

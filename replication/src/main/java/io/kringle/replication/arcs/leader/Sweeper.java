@@ -25,11 +25,10 @@ public final class Sweeper {
   private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(10);
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
-  private static final int ROUNDS_PER_AGE = 4;
 
   /**
-   * The maximum age of a tombstone, and the pause between rounds, while space is low. The tombstone
-   * of a small value is as large as the record was, so deleting alone frees nothing.
+   * The grace period of obsolete data, and the pause between rounds, while space is low. A delete
+   * may leave a marker that is as large as the row was, so deleting alone frees nothing.
    */
   private static final Duration LOW_SPACE_DELAY = Duration.ofSeconds(5);
 
@@ -60,7 +59,7 @@ public final class Sweeper {
     timer = node.world.after(BETWEEN_CHUNKS, this::step);
   }
 
-  /** Starts over, as after an election, because a restore has replaced the data. */
+  /** Starts over, as after an election, because the data was replaced. */
   void restart() {
     end();
     cursor = Optional.empty();
@@ -101,8 +100,8 @@ public final class Sweeper {
       duties.forEach(LeaderDuty::sweepBegins);
     }
     idleSince = OptionalLong.empty();
-    if (!leadership.mayPropose() || replica.watermark().isRestoring()) {
-      // Retry soon: expiring records and collections with pending work depend on the sweep.
+    if (!leadership.mayPropose() || replica.marks().isClosed()) {
+      // Retry soon: expiry and other pending work of the duties depend on the sweep.
       timer = node.world.after(MIN_PAUSE, this::step);
       return;
     }
@@ -126,7 +125,7 @@ public final class Sweeper {
   }
 
   private Duration pause() {
-    Duration pause = node.config.tombstoneAge().dividedBy(ROUNDS_PER_AGE);
+    Duration pause = node.config.sweepInterval();
     if (pause.compareTo(MIN_PAUSE) < 0) {
       return MIN_PAUSE;
     }

@@ -176,7 +176,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
                 indexTerm,
                 configuration,
                 replica.splits.all(),
-                replica.watermark(),
+                replica.marks(),
                 replica.clock.now()));
   }
 

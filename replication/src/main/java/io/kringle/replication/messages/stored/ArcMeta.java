@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param installing whether a snapshot is being installed, so that the records are unusable
  * @param cursor key of the last installed record
  * @param splits the arc's past splits, oldest first
- * @param watermark as of {@code applied}
+ * @param marks as of {@code applied}
  * @param time a lower bound of the arc's clock
  */
 public record ArcMeta(
@@ -29,7 +29,7 @@ public record ArcMeta(
     boolean installing,
     Optional<String> cursor,
     List<PastSplit> splits,
-    TombstoneWatermark watermark,
+    ArcMarks marks,
     long time)
     implements Message {
   public ArcMeta {
@@ -52,7 +52,7 @@ public record ArcMeta(
         false,
         Optional.empty(),
         splits,
-        watermark,
+        marks,
         time);
   }
 
@@ -68,13 +68,13 @@ public record ArcMeta(
         true,
         Optional.empty(),
         List.of(),
-        TombstoneWatermark.NONE,
+        ArcMarks.NONE,
         0);
   }
 
   /** Returns the metadata of a new replica that has all records, and an empty log after index. */
   public static ArcMeta startingAt(
-      Configuration configuration, long term, long index, TombstoneWatermark watermark, long time) {
+      Configuration configuration, long term, long index, ArcMarks marks, long time) {
     return new ArcMeta(
         configuration,
         term,
@@ -85,7 +85,7 @@ public record ArcMeta(
         false,
         Optional.empty(),
         List.of(),
-        watermark,
+        marks,
         time);
   }
 }

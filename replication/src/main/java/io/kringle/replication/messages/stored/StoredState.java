@@ -74,7 +74,7 @@ public record StoredState(
   }
 
   /** Returns the state of a key that was never written, or whose tombstone was collected. */
-  public static StoredState absent(TombstoneWatermark watermark) {
+  public static StoredState absent(ArcMarks marks) {
     return new StoredState(
         0,
         0,
@@ -83,7 +83,7 @@ public record StoredState(
         0,
         0,
         List.of(),
-        watermark.index(),
+        marks.purgedIndex(),
         Optional.empty(),
         0,
         Optional.empty(),
@@ -176,7 +176,7 @@ public record StoredState(
   }
 
   /** Returns the outcome that a write would have now, unless an intent {@link #blocks} it. */
-  public WriteOutcome evaluate(Write write, TombstoneWatermark watermark) {
+  public WriteOutcome evaluate(Write write, ArcMarks marks) {
     if (write.edit().orElse(null) instanceof Edit.Settle settle) {
       return new WriteOutcome.Settled(
           intentOf(settle.transaction())
@@ -190,7 +190,7 @@ public record StoredState(
     if (write.token() > 0 && write.token() < fence) {
       return new WriteOutcome.Fenced(fence);
     }
-    WriteOutcome outcome = evaluate(write.condition(), watermark);
+    WriteOutcome outcome = evaluate(write.condition(), marks);
     int bytes = outcome instanceof WriteOutcome.Written ? combinedBytes(write) : 0;
     if (bytes > ReplicationConfig.MAX_RECORD_BYTES) {
       return new WriteOutcome.TooLarge(bytes);
@@ -217,7 +217,7 @@ public record StoredState(
   }
 
   /** Returns the outcome that a write with this condition would have now. */
-  WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
+  WriteOutcome evaluate(WriteCondition condition, ArcMarks marks) {
     boolean met;
     if (condition instanceof WriteCondition.AtVersion at) {
       met = at.version() == version;
@@ -229,7 +229,7 @@ public record StoredState(
       met = true;
     }
     return met
-        ? new WriteOutcome.Written(after(watermark.lastVersion(version)), value.isEmpty())
+        ? new WriteOutcome.Written(after(marks.lastVersion(version)), value.isEmpty())
         : new WriteOutcome.Conflict(version, value.isPresent());
   }
 
@@ -414,14 +414,14 @@ public record StoredState(
    * to exceed them.
    */
   public StoredState replacedBy(
-      long entryIndex, StoredState restored, long mergedFrom, TombstoneWatermark watermark) {
+      long entryIndex, StoredState restored, long mergedFrom, ArcMarks marks) {
     StoredState touched =
         touched(entryIndex, restored.time, done, forgotten, Math.max(fence, restored.fence));
     if (restored.value.isEmpty() && (restored.attachment.isEmpty() || isIndexed())) {
       return touched;
     }
     boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
-    long last = intent.map(Intent::version).orElseGet(() -> watermark.lastVersion(version));
+    long last = intent.map(Intent::version).orElseGet(() -> marks.lastVersion(version));
     return touched
         .with(intent.map(Intent::superseded))
         .attached(restored.attachment)

@@ -22,11 +22,9 @@ final class StoredStateTest {
   }
 
   private static StoredState afterPuts(int count) {
-    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
+    StoredState state = StoredState.absent(ArcMarks.NONE);
     for (int i = 1; i <= count; i++) {
-      state =
-          state.after(
-              10L * i, put(i), state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
+      state = state.after(10L * i, put(i), state.evaluate(WriteCondition.NONE, ArcMarks.NONE));
     }
     return state;
   }
@@ -51,12 +49,12 @@ final class StoredStateTest {
     return state.after(
         state.index() + 10,
         put(op, endedBefore),
-        state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
+        state.evaluate(WriteCondition.NONE, ArcMarks.NONE));
   }
 
   @Test
   void completedOperationsFreeDedupSlotsForOtherSessions() {
-    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
+    StoredState state = StoredState.absent(ArcMarks.NONE);
     for (int i = 1; i <= 100; i++) {
       state = then(state, new OpId(i % StoredState.DEDUP_WINDOW, i), i);
     }
@@ -86,7 +84,7 @@ final class StoredStateTest {
   @Test
   void conflictLeavesValueUnchangedButRecordsOutcome() {
     StoredState before = afterPuts(2);
-    WriteOutcome conflict = before.evaluate(WriteCondition.version(1), TombstoneWatermark.NONE);
+    WriteOutcome conflict = before.evaluate(WriteCondition.version(1), ArcMarks.NONE);
     StoredState after = before.after(30, put(3), conflict);
     assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
     assertThat(after.versioned(0)).isEqualTo(before.versioned(0));

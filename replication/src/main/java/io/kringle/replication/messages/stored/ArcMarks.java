@@ -1,0 +1,101 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.replication.Epochs;
+import io.kringle.ring.Message;
+import java.util.Optional;
+
+/**
+ * The facts that the kinds of data store about a whole key range (arc), beside its rows. Raft
+ * carries them through splits, merges and snapshots. It asks only {@link #isClosed}, {@link
+ * #recoveries} and {@link #epochs}, and combines them by {@link #mergedWith}.
+ *
+ * <p>The first two components are a watermark over the deleted keys whose deletion markers (tombstones) have
+ * been purged. So no version is reused, and a retried write that may have been applied to one is
+ * rejected.
+ *
+ * @param purgedIndex the highest log index that any of those keys remembered
+ * @param purgedVersion the highest version that any of them had
+ * @param restore the arc's restore from a backup, which skips versions too
+ * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
+ * @param hasTransactions whether a transaction has ever tried to prepare a record of the arc, or a
+ *     write has had an attachment; backups then need a cut
+ */
+public record ArcMarks(
+    long purgedIndex,
+    long purgedVersion,
+    Optional<RestoreMark> restore,
+    Epochs reserved,
+    boolean hasTransactions)
+    implements Message {
+  /** The marks of a new arc. */
+  public static final ArcMarks NONE = new ArcMarks(0, 0, Optional.empty(), Epochs.NONE, false);
+
+  /** Tells an operator why an arc {@link #isClosed}. */
+  public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
+
+  public ArcMarks raisedBy(Entry.Tombstone tombstone) {
+    return new ArcMarks(
+        Math.max(purgedIndex, tombstone.index()),
+        Math.max(purgedVersion, tombstone.version()),
+        restore,
+        reserved,
+        hasTransactions);
+  }
+
+  public ArcMarks withTransactions() {
+    return new ArcMarks(purgedIndex, purgedVersion, restore, reserved, true);
+  }
+
+  /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
+  public long lastVersion(long stored) {
+    long last = stored == 0 ? purgedVersion : stored;
+    return restore.isPresent() && restore.get().isFinished()
+        ? Math.max(last, restore.get().plan().versionBase())
+        : last;
+  }
+
+  /** Whether the arc is closed to clients, because its restore is unfinished. */
+  public boolean isClosed() {
+    return restore.isPresent() && !restore.get().isFinished();
+  }
+
+  /** Adds the recoveries that the arc has taken over with restored data to its own. */
+  public int recoveries(int own) {
+    return own + (restore.isPresent() ? restore.get().plan().recoveries() : 0);
+  }
+
+  /** Returns the highest epochs that the arc has reached, or that another has reserved. */
+  public Epochs epochs(int ownRecoveries) {
+    return new Epochs(Math.max(0, lastVersion(0)), recoveries(ownRecoveries)).max(reserved);
+  }
+
+  /** Returns the marks after a step of a restore. A step out of turn has no effect. */
+  public ArcMarks after(Entry.MarkRestore entry) {
+    Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));
+    Optional<RestoreMark> next =
+        switch (entry.step()) {
+          case CHECK, RESERVE, VERIFY -> restore;
+          case CLOSE -> restore.or(() -> closed);
+          case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
+          case FINISH ->
+              restore.equals(closed) ? Optional.of(new RestoreMark(entry.plan(), true)) : restore;
+        };
+    Epochs planned = new Epochs(entry.plan().versionBase(), entry.plan().recoveries());
+    return new ArcMarks(
+        purgedIndex,
+        purgedVersion,
+        next,
+        entry.step() == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
+        hasTransactions);
+  }
+
+  /** Returns the marks of two merged arcs, with the restore of the one that is further on. */
+  public ArcMarks mergedWith(ArcMarks other) {
+    return new ArcMarks(
+        Math.max(purgedIndex, other.purgedIndex),
+        Math.max(purgedVersion, other.purgedVersion),
+        restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore),
+        reserved.max(other.reserved),
+        hasTransactions || other.hasTransactions);
+  }
+}
