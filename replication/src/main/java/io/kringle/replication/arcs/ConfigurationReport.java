@@ -77,7 +77,7 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
             && reply.committed().arc().contains(id)
             && replica.range().contains(id)
             && generation() > replica.generation()
-            && RecoveryFence.lineage(generation()) == RecoveryFence.lineage(replica.generation());
+            && RecoveryFence.isSameLineage(generation(), replica.generation());
     return isSuccessor
         ? Optional.of(PastMerge.into(replica.arc, arc(), term(), reply.committed()))
         : Optional.empty();
@@ -87,7 +87,7 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
   boolean excludes(Replica replica) {
     return arc() == replica.arc
         && generation() >= replica.generation()
-        && RecoveryFence.lineage(term()) == RecoveryFence.lineage(replica.term())
+        && RecoveryFence.isSameLineage(term(), replica.term())
         && !names(replica.node.self());
   }
 

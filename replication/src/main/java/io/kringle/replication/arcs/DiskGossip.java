@@ -62,7 +62,7 @@ public final class DiskGossip {
 
   /** Merges the reports of a group member about other members. */
   public void received(Peer from, DiskMessage.DiskReports message) {
-    if (node.replicas.isGroupMember(from.id(), from.incarnation())) {
+    if (node.isGroupMember(from)) {
       message.members().stream()
           .filter(each -> !each.id().equals(node.self().id()))
           .forEach(node.memberDisks::merge);

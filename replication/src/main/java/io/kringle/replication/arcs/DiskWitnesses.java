@@ -1,11 +1,11 @@
 package io.kringle.replication.arcs;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.context.MemberDisks.Disk;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -30,16 +30,10 @@ final class DiskWitnesses {
   private final Runnable retry;
 
   /** Each incarnation counts separately, as groups may have different ones. */
-  private final Map<Incarnation, Witness> witnesses = new LinkedHashMap<>();
+  private final Map<Disk, Witness> witnesses = new LinkedHashMap<>();
 
   private Timer timer = Timer.NONE;
   private long timeout = MIN_RETRY_MILLIS;
-
-  record Incarnation(Id id, long incarnation) {
-    static Incarnation of(Peer peer) {
-      return new Incarnation(peer.id(), peer.incarnation());
-    }
-  }
 
   /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
   private record Witness(
@@ -74,7 +68,7 @@ final class DiskWitnesses {
   /** Queries a peer, unless it is a witness already. */
   void add(Peer peer) {
     Witness witness = new Witness(peer, node.world.now(), Optional.empty(), List.of());
-    if (witnesses.putIfAbsent(Incarnation.of(peer), witness) == null) {
+    if (witnesses.putIfAbsent(Disk.of(peer), witness) == null) {
       query(witness);
     }
   }
@@ -87,7 +81,7 @@ final class DiskWitnesses {
 
   /** Asks a peer that has just restarted again, unless it has replied. */
   void queryAgain(Peer peer) {
-    Witness witness = witnesses.get(Incarnation.of(peer));
+    Witness witness = witnesses.get(Disk.of(peer));
     if (witness != null && !witness.hasReplied()) {
       query(witness);
     }
@@ -104,16 +98,16 @@ final class DiskWitnesses {
   /** Records a reply; returns whether its sender is a witness. */
   boolean replied(Peer from, DiskMessage.RestartReply reply) {
     witnesses.computeIfPresent(
-        Incarnation.of(from),
+        Disk.of(from),
         (name, old) ->
             new Witness(old.peer(), old.sentAt(), Optional.of(reply.disk()), reply.sparing()));
-    return witnesses.containsKey(Incarnation.of(from));
+    return witnesses.containsKey(Disk.of(from));
   }
 
   private Stream<Witness> others(Configuration group) {
     List<Peer> others = group.voters().stream().filter(voter -> !node.isSelf(voter)).toList();
     others.forEach(this::add);
-    return others.stream().map(Incarnation::of).map(witnesses::get);
+    return others.stream().map(Disk::of).map(witnesses::get);
   }
 
   /** Whether a majority has replied, and the rest have had this long. */

@@ -138,9 +138,9 @@ public final class Merger implements RingListener {
     return left.voters().size() == right.voters().size()
         && left.voters().stream().allMatch(right::votes)
         && left.fence().equals(right.fence())
-        && RecoveryFence.lineage(left.generation()) == RecoveryFence.lineage(right.generation())
-        && RecoveryFence.lineage(Math.max(left.generation(), right.generation()) + MAX_CHANGES)
-            == RecoveryFence.lineage(left.generation());
+        && RecoveryFence.isSameLineage(left.generation(), right.generation())
+        && RecoveryFence.isSameLineage(
+            Math.max(left.generation(), right.generation()) + MAX_CHANGES, left.generation());
   }
 
   /** Whether the ring assigns both arcs to this node, with the current members. */

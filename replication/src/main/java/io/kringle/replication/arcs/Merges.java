@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the local replicas of two merged key ranges (arcs) with one, which takes over their
@@ -58,7 +57,7 @@ public final class Merges {
 
   /** Returns the replica of the right arc, if it is complete. */
   private Optional<Replica> right(Entry.CommitMerge entry) {
-    @Nullable RaftGroup right = groups.get(entry.right());
+    RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
       // The merge was proposed only after all members had this entry.
       right.applier.applyKnown(entry.prepared(), entry.preparedTerm());
@@ -96,12 +95,12 @@ public final class Merges {
    * node's vote.
    */
   public void learn(PastMerge merge, long arc, List<PastSplit> splits) {
-    @Nullable RaftGroup left = groups.get(merge.left());
+    RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
       left.applier.applyKnown(merge.index(), merge.term());
     }
     known.keySet().retainAll(groups.keySet());
-    @Nullable RaftGroup late = groups.get(arc);
+    RaftGroup late = groups.get(arc);
     if (late == null || !merge.whole().isValid()) {
       return;
     }
@@ -143,7 +142,7 @@ public final class Merges {
   private List<RaftGroup> ended(PastMerge merge) {
     return Stream.of(merge.left(), merge.right())
         .distinct()
-        .flatMap(arc -> Optional.ofNullable(groups.get(arc)).stream())
+        .flatMap(arc -> Stream.ofNullable(groups.get(arc)))
         .toList();
   }
 

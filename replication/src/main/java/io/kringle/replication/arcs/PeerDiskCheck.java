@@ -1,5 +1,6 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.replication.context.MemberDisks.Disk;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -23,7 +24,7 @@ public final class PeerDiskCheck {
   /** The two-voter arcs in which a member is trusted although its disk has lost writes. */
   private final Set<Relied> relied = new LinkedHashSet<>();
 
-  private record Relied(DiskWitnesses.Incarnation member, long bootId, long arc) {}
+  private record Relied(Disk member, long bootId, long arc) {}
 
   public PeerDiskCheck(ReplicationContext node, Collection<RaftGroup> groups, DiskCheck own) {
     this.node = node;
@@ -52,7 +53,7 @@ public final class PeerDiskCheck {
 
   /** Trusts a member from now on, but forgets its earlier log. */
   private void rely(RaftGroup pair, Peer member, long peerBootId) {
-    Relied now = new Relied(DiskWitnesses.Incarnation.of(member), peerBootId, pair.replica.arc);
+    Relied now = new Relied(Disk.of(member), peerBootId, pair.replica.arc);
     if (!relied.contains(now)) {
       relied.removeIf(each -> each.bootId() != peerBootId && each.member().equals(now.member()));
       relied.removeIf(

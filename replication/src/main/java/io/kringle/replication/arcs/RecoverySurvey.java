@@ -45,12 +45,8 @@ public final class RecoverySurvey {
         group.replica.term(),
         group.replica.log.last(),
         group.replica.log.lastTerm(),
-        isComplete(group),
+        group.replica.hasAllRecords(),
         group.replica.isBroken());
-  }
-
-  private static boolean isComplete(RaftGroup group) {
-    return !group.replica.isInstalling() && !group.replica.isRepairing();
   }
 
   /** Returns the members and all neighbours. */

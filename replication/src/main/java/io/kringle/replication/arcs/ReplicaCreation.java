@@ -60,13 +60,7 @@ public final class ReplicaCreation {
     }
     if (merge.isPresent()) {
       replyMerged(from, message, removed.orElseThrow());
-    } else {
-      answer(from, message, removed);
-    }
-  }
-
-  private void answer(Peer from, ReplicationMessage message, Optional<RemovedReplica> removed) {
-    if (removed.isPresent()) {
+    } else if (removed.isPresent()) {
       depose(from, message, removed.get());
     } else if (message instanceof LogMessage.Append append) {
       replyNoReplica(from, append.arc(), append.term());
@@ -143,8 +137,7 @@ public final class ReplicaCreation {
       boolean isInPlace =
           check.from().filter(committed.arc()::contains).isPresent()
               && committed.generation() > check.generation()
-              && RecoveryFence.lineage(committed.generation())
-                  == RecoveryFence.lineage(check.generation());
+              && RecoveryFence.isSameLineage(committed.generation(), check.generation());
       boolean isOfMerge = merge.filter(each -> each.number() == group.replica.arc).isPresent();
       if (isInPlace && !isOfMerge && !group.replica.isInstalling()) {
         long term = group.replica.term();

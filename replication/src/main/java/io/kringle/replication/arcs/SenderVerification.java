@@ -108,10 +108,7 @@ public final class SenderVerification {
   }
 
   private boolean accepts(RaftGroup group, Peer from, ReplicationMessage message) {
-    if (isHarmless(group, message)) {
-      return true;
-    }
-    if (isKnown(group, from) && isInReach(group, message)) {
+    if (isHarmless(group, message) || (isKnown(group, from) && isInReach(group, message))) {
       return true;
     }
     if (message instanceof ElectionMessage.RequestVote request
@@ -207,14 +204,11 @@ public final class SenderVerification {
             terms,
             report -> {
               inFlight.remove(arc);
-              report.ifPresentOrElse(useful, () -> backOff(sender));
+              report.ifPresentOrElse(
+                  useful, () -> backOffUntil.put(sender, node.world.now() + BACK_OFF));
             });
     inFlight.put(arc, lookup);
     lookup.begin(members);
-  }
-
-  private void backOff(Sender sender) {
-    backOffUntil.put(sender, node.world.now() + BACK_OFF);
   }
 
   private void confirm(MessageChecks about, ConfigurationReport report, Runnable again) {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects replicas that were removed from their group while this node was away, and so receive no
@@ -75,7 +74,11 @@ public final class StaleReplicaCheck {
   }
 
   private boolean isWanted(RaftGroup group) {
-    return Configuration.contains(desired(group), node.self());
+    Neighbourhood around = Neighbourhood.of(node, group.replica.configuration().voters());
+    Id from = group.replica.range().from();
+    return !around.isEmpty()
+        && Configuration.contains(
+            around.desiredReplicas(from, node.config.replicas()), node.self());
   }
 
   /**
@@ -90,7 +93,7 @@ public final class StaleReplicaCheck {
       return;
     }
     checks.put(replica.arc, new Checks(before.count() + 1, now));
-    @Nullable Id gap = gaps.get(replica.arc);
+    Id gap = gaps.get(replica.arc);
     boolean asksMembers =
         gap == null && (before.count() < MAX_UNANSWERED || before.count() % 2 == 0);
     Id id = gap == null ? replica.range().from() : gap;
@@ -122,12 +125,5 @@ public final class StaleReplicaCheck {
     return nearby.isEmpty()
         ? List.of()
         : List.of(nearby.get(node.world.random().nextInt(nearby.size())));
-  }
-
-  private List<Peer> desired(RaftGroup group) {
-    Neighbourhood around = Neighbourhood.of(node, group.replica.configuration().voters());
-    return around.isEmpty()
-        ? List.of()
-        : around.desiredReplicas(group.replica.range().from(), node.config.replicas());
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.replication.arcs;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.MemberProgress;
 import io.kringle.ring.Event;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -66,6 +67,6 @@ public final class UnderReplication {
   }
 
   private static boolean isInstalling(Leadership lead, Peer voter) {
-    return lead.progress(voter).filter(progress -> progress.isInstallingSnapshot()).isPresent();
+    return lead.progress(voter).filter(MemberProgress::isInstallingSnapshot).isPresent();
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.requests.ArcWalk;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -89,6 +90,13 @@ public sealed interface BackupMessage extends ClientMessage {
       Optional<Bookmark> after,
       @Added boolean includesDisposable)
       implements BackupMessage, SentOnce {
+    /**
+     * Returns the section that this request reads, given the arc or skipped range of its first id.
+     */
+    Arc section(Arc whole) {
+      return end.map(last -> ArcWalk.firstPiece(new Arc(at, last), whole)).orElse(whole);
+    }
+
     /** Returns the request for another page of this section. */
     public ReadPage resumingAt(Optional<Bookmark> bookmark) {
       return new ReadPage(backup, at, end, bookmark, includesDisposable);

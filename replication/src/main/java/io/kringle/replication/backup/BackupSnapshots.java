@@ -17,7 +17,6 @@ import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.requests.ArcWalk;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -124,19 +123,12 @@ public final class BackupSnapshots {
         request.after().isPresent()
             ? Optional.ofNullable(open.get(request.after().get().snapshot()))
                 .map(snapshot -> snapshot.range)
-            : groups.at(request.at()).map(group -> range(group.replica.range(), request));
+            : groups.at(request.at()).map(group -> request.section(group.replica.range()));
     return reader -> range.ifPresent(arc -> Reads.chunk(arc, after, PAGE_BYTES).from(reader));
   }
 
   private static Optional<ArcStorage.RecordKey> key(Bookmark bookmark) {
     return Optional.of(bookmark.key()).filter(key -> !key.isEmpty()).map(StorageKeys::of);
-  }
-
-  private static Arc range(Arc arc, ReadPage request) {
-    return request
-        .end()
-        .map(end -> ArcWalk.firstPiece(new Arc(request.at(), end), arc))
-        .orElse(arc);
   }
 
   /** Takes a snapshot of a replica whose leadership is confirmed, and returns the first page. */
@@ -154,7 +146,7 @@ public final class BackupSnapshots {
     }
     Snapshot snapshot =
         new Snapshot(
-            replica, request.backup(), false, range(arc, request), request.includesDisposable());
+            replica, request.backup(), false, request.section(arc), request.includesDisposable());
     open.put(snapshot.number, snapshot);
     return page(snapshot, Optional.empty());
   }

@@ -118,11 +118,7 @@ public final class RingBackups implements Backups {
   }
 
   private BackupService.Page missing(ReadPage request, Arc skipped) {
-    Arc section =
-        request
-            .end()
-            .map(end -> ArcWalk.firstPiece(new Arc(request.at(), end), skipped))
-            .orElse(skipped);
+    Arc section = request.section(skipped);
     return new BackupService.Page(
         section.from().toString(),
         section.to().toString(),

@@ -29,7 +29,7 @@ public final class DoubtedMembers {
   public void onReport(Peer member, boolean isDoubted) {
     reportedAt.values().removeIf(time -> !isRecent(time));
     reportedAt.keySet().removeIf(each -> Configuration.same(each, member));
-    if (isDoubted && node.replicas.isGroupMember(member.id(), member.incarnation())) {
+    if (isDoubted && node.isGroupMember(member)) {
       reportedAt.put(member, node.world.now());
     }
   }

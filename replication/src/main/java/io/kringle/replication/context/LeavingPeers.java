@@ -4,7 +4,6 @@ import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
-import java.util.Map;
 
 /**
  * Tracks the peers that are leaving permanently, or have left. A notice is void if its sender is
@@ -15,13 +14,12 @@ public final class LeavingPeers {
   /** Beyond this number, the oldest notice is dropped; its sender has long been replaced. */
   static final int MAX_NOTICES = 1_024;
 
-  private final Map<Id, Notice> notices = new BoundedMap<>(MAX_NOTICES);
+  private final BoundedMap<Id, Notice> notices = new BoundedMap<>(MAX_NOTICES);
 
   private record Notice(long incarnation, long givenAt) {}
 
   public void add(Peer peer, long now) {
-    notices.remove(peer.id());
-    notices.put(peer.id(), new Notice(peer.incarnation(), now));
+    notices.putNewest(peer.id(), new Notice(peer.incarnation(), now));
   }
 
   public void remove(Peer peer) {

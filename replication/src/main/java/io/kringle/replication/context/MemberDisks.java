@@ -40,8 +40,9 @@ public final class MemberDisks {
 
   private List<SpaceCharge> charges = List.of();
 
-  private record Disk(Id id, long incarnation) {
-    static Disk of(Peer peer) {
+  /** A node with one disk, at any address. */
+  public record Disk(Id id, long incarnation) {
+    public static Disk of(Peer peer) {
       return new Disk(peer.id(), peer.incarnation());
     }
   }

@@ -77,7 +77,6 @@ public final class RemovedReplicas {
 
   /** Returns the removal of a replica, if a node at {@code generation} has missed it. */
   public Optional<RemovedReplica> unknownTo(long arc, long generation) {
-    return Optional.ofNullable(byArc.get(arc))
-        .filter(removed -> generation <= removed.generation());
+    return find(arc).filter(removed -> generation <= removed.generation());
   }
 }

@@ -22,11 +22,7 @@ public final class LedgerListeners {
   }
 
   public int audience(Id ledger) {
-    int audience = 0;
-    for (Ledgers.Listener listener : listeners) {
-      audience += listener.audience(ledger);
-    }
-    return audience;
+    return listeners.stream().mapToInt(listener -> listener.audience(ledger)).sum();
   }
 
   public void onLeadershipChanged() {

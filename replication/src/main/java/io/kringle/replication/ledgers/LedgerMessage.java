@@ -123,11 +123,6 @@ public sealed interface LedgerMessage extends ClientMessage {
     public Retain {
       Ranges.notNegative("an item number", before);
     }
-
-    @Override
-    public Retain bornAt(long applied) {
-      return this;
-    }
   }
 
   /** Requests the summary of a ledger. */

@@ -2,6 +2,7 @@ package io.kringle.replication.ledgers;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
@@ -21,12 +22,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Lets callers on this node use replicated append-only logs, wherever they are stored. */
+/**
+ * Lets callers on this node use replicated append-only logs, and receives the requests for them.
+ */
 public final class RingLedgers implements Ledgers {
   private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
-  private final LedgerServer ledgers;
+  private final LedgerListeners listeners = new LedgerListeners();
   private final AppendBundler bundler;
   private final AppendQueue queue;
   private final long session;
@@ -36,7 +39,6 @@ public final class RingLedgers implements Ledgers {
     this.node = client.node;
     this.client = client;
     this.server = client.server;
-    this.ledgers = new LedgerServer(server);
     this.bundler = new AppendBundler(client);
     this.queue = new AppendQueue(client, bundler);
     this.session = node.world.random().nextLong();
@@ -44,8 +46,41 @@ public final class RingLedgers implements Ledgers {
 
   /** Registers the state machine, the leader and the requests. */
   public void register() {
-    ledgers.register();
+    node.onLeadershipChanged(listeners::onLeadershipChanged);
+    server.groups.subjects.addMachine(LedgerMachine::new);
+    server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
+    server.on(LedgerMessage.Add.class, this::add);
+    server.on(LedgerMessage.AddAll.class, this::addAll);
+    server.onLeader(
+        LedgerMessage.Retain.class,
+        LedgerMessage.Retain::ledger,
+        LedgerLeader.class,
+        LedgerLeader::retain);
+    server.onLeader(
+        LedgerMessage.ReadLedger.class,
+        LedgerMessage.ReadLedger::ledger,
+        LedgerLeader.class,
+        LedgerLeader::readLedger);
+    server.onLeader(
+        LedgerMessage.DescribeLedger.class,
+        LedgerMessage.DescribeLedger::ledger,
+        LedgerLeader.class,
+        LedgerLeader::describeLedger);
     client.sendVia(LedgerMessage.Add.class, bundler::send);
+  }
+
+  private void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
+    node.callers.claim(add.token());
+    LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
+    server.leading(add.ledger(), LedgerLeader.class, reply).ifPresent(at -> at.add(charged, reply));
+  }
+
+  private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
+    Callbacks.gather(
+        all.adds(),
+        this::add,
+        each ->
+            reply.accept(LedgerMessage.AddAllReply.of(each.toArray(ClientMessage.Reply[]::new))));
   }
 
   private OpId nextOperation() {
@@ -60,7 +95,11 @@ public final class RingLedgers implements Ledgers {
       Duration timeout,
       Consumer<Result<Appended>> done) {
     OpId operation = once.map(key -> OpId.named(ledger.id(), key)).orElseGet(this::nextOperation);
-    if (isItem(payload, done)) {
+    int max = ReplicationConfig.MAX_RECORD_BYTES;
+    if (payload.size() > max) {
+      String reason = "the item to append has " + payload.size() + " bytes; the maximum is " + max;
+      client.fail(done, Failure.Kind.TOO_LARGE, reason);
+    } else {
       queue.add(
           ledger,
           operation,
@@ -68,19 +107,6 @@ public final class RingLedgers implements Ledgers {
           timeout,
           result -> done.accept(result.then(RingLedgers::appended)));
     }
-  }
-
-  /** Whether the payload is small enough; if not, {@code done} gets the failure. */
-  private boolean isItem(Bytes payload, Consumer<Result<Appended>> done) {
-    int max = ReplicationConfig.MAX_RECORD_BYTES;
-    boolean fits = payload.size() <= max;
-    if (!fits) {
-      client.fail(
-          done,
-          Failure.Kind.TOO_LARGE,
-          "the item to append has " + payload.size() + " bytes; the maximum is " + max);
-    }
-    return fits;
   }
 
   private static Result<Appended> appended(ClientMessage.Reply reply) {
@@ -176,6 +202,6 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void listen(Listener listener) {
-    ledgers.listeners.add(listener);
+    listeners.add(listener);
   }
 }

@@ -53,8 +53,10 @@ public interface ClientMessage extends Message {
 
   /** A request that changes state. Without a reply, its outcome is unknown. */
   interface Mutation extends ClientMessage {
-    /** Returns a copy whose start index is at least {@code applied}. */
-    Mutation bornAt(long applied);
+    /** Returns a copy whose start index, if it has one, is at least {@code applied}. */
+    default Mutation bornAt(long applied) {
+      return this;
+    }
   }
 
   /** A response to the node that started an operation. */

@@ -69,7 +69,7 @@ public record DamagedSplitHalf(long split, Arc arc) {
     Optional<ArcStorage.RecordKey> after = Optional.empty();
     List<ArcStorage.StoredRecord> chunk = storage.scan(position, after, CHUNK_BYTES);
     while (!chunk.isEmpty()) {
-      if (!chunk.stream().allMatch(each -> RecordChecksum.isIntact(each.record()))) {
+      if (RecordChecksum.firstCorrupt(chunk).isPresent()) {
         return true;
       }
       after = Optional.of(ArcStorage.StoredRecord.lastKey(chunk));

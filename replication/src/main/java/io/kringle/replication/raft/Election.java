@@ -220,8 +220,7 @@ public final class Election {
   private boolean mayCampaign() {
     return replica.isAlive()
         && !replica.isLeader()
-        && !replica.isInstalling()
-        && !replica.isRepairing()
+        && replica.hasAllRecords()
         && !node.absences.contains(node.self())
         && RecoveryFence.hasNext(replica.term())
         && replica.configuration().votes(node.self());

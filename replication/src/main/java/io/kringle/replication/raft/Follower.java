@@ -200,8 +200,7 @@ public final class Follower {
     if (entry instanceof Entry.CommitMerge merge) {
       return new Arc(arc.from(), merge.to()).covers(arc)
           && merge.generation() > configuration.generation()
-          && RecoveryFence.lineage(merge.generation())
-              == RecoveryFence.lineage(configuration.generation());
+          && RecoveryFence.isSameLineage(merge.generation(), configuration.generation());
     }
     return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
   }
@@ -292,7 +291,7 @@ public final class Follower {
             replica.node.spaceLevel() == SpaceLevel.OK,
             Optional.empty(),
             replica.lease.covers(ofRound),
-            !replica.isInstalling() && !replica.isRepairing(),
+            replica.hasAllRecords(),
             replica.node.spaceLevel() == SpaceLevel.FULL,
             reported));
   }

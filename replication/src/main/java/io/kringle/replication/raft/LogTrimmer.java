@@ -56,7 +56,7 @@ final class LogTrimmer {
     long now = replica.node.world.now();
     lastData = Math.min(lastData, replica.applied());
     lastDelete = Math.min(lastDelete, replica.applied());
-    if (now - lastRunAt < INTERVAL_NANOS || replica.isInstalling() || replica.isRepairing()) {
+    if (now - lastRunAt < INTERVAL_NANOS || !replica.hasAllRecords()) {
       return;
     }
     lastRunAt = now;

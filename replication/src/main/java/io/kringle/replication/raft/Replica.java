@@ -330,6 +330,11 @@ public final class Replica implements Journal.Writer {
     return repairing;
   }
 
+  /** Whether the replica neither installs a snapshot nor repairs its records. */
+  public boolean hasAllRecords() {
+    return !installing && !repairing;
+  }
+
   public void repairing(boolean isInFlight) {
     repairing = isInFlight;
   }

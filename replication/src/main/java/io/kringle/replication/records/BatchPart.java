@@ -3,7 +3,6 @@ package io.kringle.replication.records;
 import io.kringle.common.Result;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -39,8 +38,7 @@ final class BatchPart {
     if (chunk.isEmpty()) {
       return;
     }
-    OperationClient client = batch.client;
-    client.send(leader, message(chunk), batch.deadline, result -> onReply(chunk, result));
+    batch.client.send(leader, message(chunk), batch.deadline, result -> onReply(chunk, result));
   }
 
   private List<BatchOperation.Item> takeChunk() {

@@ -55,6 +55,18 @@ public final class RecordMachine implements StateMachine {
     return replica.state.machine(RecordMachine.class);
   }
 
+  /** Returns the key of the one record that an entry writes, expires or restores. */
+  public static Optional<String> keyOf(Entry entry) {
+    if (entry instanceof Entry.Put put) {
+      return Optional.of(put.write().key());
+    } else if (entry instanceof Entry.Expire expire) {
+      return Optional.of(expire.key());
+    }
+    return entry instanceof Entry.RestoreRow row && !StorageKeys.isReserved(row.key())
+        ? Optional.of(row.key())
+        : Optional.empty();
+  }
+
   private StoredState absent() {
     if (!absentUnder.equals(applied.marks())) {
       absentUnder = applied.marks();

@@ -41,7 +41,7 @@ public final class RecordReader {
   }
 
   void read(Id id, String key, Consumer<ClientMessage.Reply> done) {
-    read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, false, done);
+    read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, done);
   }
 
   void readAttached(Id id, RecordMessage.ReadAttached request, Consumer<ClientMessage.Reply> done) {

@@ -16,7 +16,6 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.ArcHealthCheck;
-import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
@@ -25,7 +24,6 @@ import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +38,6 @@ public final class RingRecords implements Records {
   private final OperationClient client;
   private final StaleReads staleReads;
   private final RecordServer server;
-  private final Collection<RaftGroup> groups;
   private final RecordWrites writes;
   private final Transactions transactions;
   private final BiFunction<WatchTarget, WatchListener, Result<Watch>> watches;
@@ -59,7 +56,6 @@ public final class RingRecords implements Records {
     this.client = client;
     this.server = server;
     this.staleReads = new StaleReads(client, server);
-    this.groups = client.server.groups.all();
     this.writes = writes;
     this.transactions = transactions;
     this.watches = watches;
@@ -303,7 +299,7 @@ public final class RingRecords implements Records {
 
   @Override
   public List<ArcStatus> arcs() {
-    return groups.stream().map(ArcHealthCheck::status).toList();
+    return client.server.groups.all().stream().map(ArcHealthCheck::status).toList();
   }
 
   // Validation.

@@ -51,13 +51,8 @@ final class TombstoneCollector {
   private Set<String> pendingKeys() {
     Set<String> keys = new HashSet<>();
     for (Entry entry : replica.unapplied().toList()) {
-      if (entry instanceof Entry.Put put) {
-        keys.add(put.write().key());
-      } else if (entry instanceof Entry.Expire expire) {
-        keys.add(expire.key());
-      } else if (entry instanceof Entry.RestoreRow restore) {
-        keys.add(restore.key());
-      } else if (entry instanceof Entry.Collect collect) {
+      RecordMachine.keyOf(entry).ifPresent(keys::add);
+      if (entry instanceof Entry.Collect collect) {
         collect.tombstones().forEach(each -> keys.add(each.key()));
       }
     }

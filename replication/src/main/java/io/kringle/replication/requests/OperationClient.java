@@ -212,7 +212,8 @@ public final class OperationClient {
     if (sender != null) {
       sender.send(leader, request, deadline, done);
     } else {
-      node.routing.ask(leader, request, attemptOptions(deadline, request), done);
+      Duration perTry = request.isLongPoll() ? LONG_POLL_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT;
+      node.routing.ask(leader, request, attemptOptions(deadline, perTry), done);
     }
   }
 
@@ -228,12 +229,6 @@ public final class OperationClient {
 
   public AskOptions attemptOptions(long deadline) {
     return attemptOptions(deadline, ATTEMPT_TIMEOUT);
-  }
-
-  /** Allows a longer attempt for a request that the leader may hold. */
-  public AskOptions attemptOptions(long deadline, ClientMessage request) {
-    return attemptOptions(
-        deadline, request.isLongPoll() ? LONG_POLL_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT);
   }
 
   public AskOptions attemptOptions(long deadline, Duration perTry) {

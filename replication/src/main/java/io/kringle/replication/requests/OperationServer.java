@@ -9,7 +9,9 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.Zones;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.function.Function;
  * leader.
  */
 public final class OperationServer {
+  private static final int HINTS = 6;
 
   public final ReplicationContext node;
   public final RaftGroups groups;
@@ -190,13 +193,28 @@ public final class OperationServer {
   public ClientMessage.NotLeader elsewhere(Id id) {
     Optional<Replica> here = replica(id);
     List<Peer> others =
-        here.map(it -> it.configuration().voters())
-            .orElseGet(() -> LikelyReplicas.of(node.ring, id));
+        here.map(it -> it.configuration().voters()).orElseGet(() -> likelyReplicas(id));
     Optional<Peer> leader =
         here.isPresent()
             ? here.get().leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
     return new ClientMessage.NotLeader(
         leader, others.stream().filter(peer -> !node.isSelf(peer)).map(node::current).toList());
+  }
+
+  /**
+   * Guesses which nodes replicate an id of which this node has no replica. With mixed zones, any
+   * leaf may have a replica, and most likely the nearest of its zone. For an id beyond the leaves
+   * there is no hint, because following hints would cross the ring node by node. The caller routes
+   * its lookup instead.
+   */
+  private List<Peer> likelyReplicas(Id id) {
+    LeafSet leaves = node.ring.leafSet();
+    if (!leaves.isWholeRing() && !leaves.covers(id)) {
+      return List.of();
+    }
+    List<Peer> near = leaves.closest(id, Integer.MAX_VALUE);
+    int count = Zones.areMixed(near, node.ring::zoneOf) ? near.size() : HINTS;
+    return Zones.spread(near, count, node.ring::zoneOf);
   }
 }

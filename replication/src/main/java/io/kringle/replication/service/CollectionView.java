@@ -432,7 +432,7 @@ public final class CollectionView {
    * for that. If a change fails, the term has ended, and the action never runs.
    */
   public void whenCommitted(Runnable then) {
-    if (committed == changes) {
+    if (isSettled()) {
       then.run();
     } else {
       waiting.add(new Waiting(changes, then));

@@ -13,8 +13,8 @@ import java.util.Optional;
  * against that token's share. Tokens are given by their {@linkplain Grant#label labels}.
  *
  * <p>The memory of a collection that belongs to one name is charged without the state's help, to
- * the token that last added data. A {@linkplain ServiceBuilder#only shard} serves many tokens, so
- * its state stores the token with each item, and calls {@link #charge}.
+ * the token that last added data. A {@linkplain ServiceBuilder#sharded shard} serves many tokens,
+ * so its state stores the token with each item, and calls {@link #charge}.
  */
 public final class TokenCharges {
   private final LeaderMemory memory;

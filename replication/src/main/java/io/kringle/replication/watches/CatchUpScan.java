@@ -57,7 +57,7 @@ final class CatchUpScan {
       return;
     }
     for (Change change : chunk.changes()) {
-      bytes += KeyWalk.replyBytes(change.key(), change.contentType(), valueBytes(change));
+      bytes += KeyWalk.replyBytes(change.key(), change.contentType(), change.valueBytes());
       if (bytes > KeyWalk.MAX_REPLY_BYTES && !changes.isEmpty()) {
         finish(chunk, Id.ofKey(change.key()));
         return;
@@ -73,10 +73,6 @@ final class CatchUpScan {
     } else {
       scheduler.after(Duration.ZERO, () -> chunks.accept(after(chunk), this::take));
     }
-  }
-
-  private static int valueBytes(Change change) {
-    return change.value().map(value -> value.size()).orElse(0);
   }
 
   /**

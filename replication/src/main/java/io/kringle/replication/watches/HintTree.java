@@ -248,7 +248,7 @@ public final class HintTree {
   }
 
   private static boolean isIntact(Replica replica) {
-    return replica.isAlive() && !replica.isInstalling() && !replica.isRepairing();
+    return replica.isAlive() && replica.hasAllRecords();
   }
 
   /** Drops what has expired. Call it about twice a second. */

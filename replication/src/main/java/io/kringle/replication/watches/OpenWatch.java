@@ -1,7 +1,6 @@
 package io.kringle.replication.watches;
 
 import io.kringle.Names;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Window;
@@ -375,7 +374,7 @@ final class OpenWatch implements Watch {
   private static long size(WatchMessage.WatchReply reply) {
     long bytes = 0;
     for (WatchMessage.Change change : reply.changes()) {
-      bytes += CHANGE_BYTES + change.key().length() + change.value().map(Bytes::size).orElse(0);
+      bytes += CHANGE_BYTES + change.key().length() + change.valueBytes();
     }
     return bytes;
   }

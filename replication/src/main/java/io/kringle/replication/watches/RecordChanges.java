@@ -5,7 +5,6 @@ import io.kringle.replication.StorageReader;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.RecordChecksum;
-import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
@@ -66,17 +65,7 @@ final class RecordChanges {
 
   private static Set<String> changedKeys(Replica replica, Stream<Entry> entries) {
     Set<String> keys = new LinkedHashSet<>();
-    entries.forEach(
-        entry -> {
-          if (entry instanceof Entry.Put put) {
-            keys.add(put.write().key());
-          } else if (entry instanceof Entry.Expire expire) {
-            keys.add(expire.key());
-          } else if (entry instanceof Entry.RestoreRow restore
-              && !StorageKeys.isReserved(restore.key())) {
-            keys.add(restore.key());
-          }
-        });
+    entries.forEach(entry -> RecordMachine.keyOf(entry).ifPresent(keys::add));
     keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
     return keys;
   }
@@ -214,7 +203,7 @@ final class RecordChanges {
           return Optional.empty();
         }
         WatchMessage.Change change = change(at.key(), state.get(), request);
-        bytes += size(change);
+        bytes += change.key().length() + change.valueBytes();
         if (bytes > CHUNK_BYTES && !changes.isEmpty()) {
           return Optional.of(reply(arc, upTo, false, false, changes));
         }
@@ -293,9 +282,5 @@ final class RecordChanges {
         state.value().isPresent(),
         state.value().filter(value -> request.values()),
         state.contentType().filter(type -> request.values()));
-  }
-
-  private static int size(WatchMessage.Change change) {
-    return change.key().length() + change.value().map(value -> value.size()).orElse(0);
   }
 }

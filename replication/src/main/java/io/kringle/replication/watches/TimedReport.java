@@ -43,11 +43,6 @@ public record TimedReport(Report report, long askedAt, long receivedAt) {
 
   /** Whether the report says nothing about some ids of an arc. */
   public boolean isSilent(Arc arc) {
-    for (Arc silent : report.silent()) {
-      if (silent.overlaps(arc)) {
-        return true;
-      }
-    }
-    return false;
+    return report.silent().stream().anyMatch(silent -> silent.overlaps(arc));
   }
 }

@@ -2,10 +2,9 @@ package io.kringle.replication.watches;
 
 import io.kringle.common.FairShare;
 import io.kringle.common.Timer;
-import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMachine;
 import io.kringle.replication.requests.OperationClient;
@@ -13,6 +12,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,11 +40,10 @@ public final class WatchHub {
   private static final int MAX_PREFIXES = 256;
   private static final int MAX_SCANS = 16;
   private static final int OLD_ENTRIES = 256;
-  private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
 
   private final Replica replica;
   private final ChangeHistory history;
-  private final Reader reader;
+  private final ArcLeader leader;
 
   private final FairShare scans = new FairShare(MAX_SCANS, Long.MAX_VALUE);
   private final FairShare heldKeys = new FairShare(MAX_KEYS, Long.MAX_VALUE);
@@ -65,11 +64,6 @@ public final class WatchHub {
   private Arc range;
   private Timer timer = Timer.NONE;
 
-  /** Runs a read within this term, once its rows are in memory; otherwise calls {@code done}. */
-  interface Reader {
-    void read(Reads rows, ReadQueue.Read read, Consumer<ClientMessage.Reply> done);
-  }
-
   /** A held request, compared by identity. */
   private static final class Held {
     final Id sender;
@@ -89,10 +83,10 @@ public final class WatchHub {
     }
   }
 
-  WatchHub(Replica replica, ChangeHistory history, Reader reader) {
+  WatchHub(ArcLeader leader, ChangeHistory history) {
     this.history = history;
-    this.replica = replica;
-    this.reader = reader;
+    this.leader = leader;
+    this.replica = leader.replica;
     this.range = replica.range();
   }
 
@@ -163,7 +157,7 @@ public final class WatchHub {
   }
 
   private void readChunk(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    reader.read(from -> dryRun(from, request), reply -> reply.accept(answer(request)), done);
+    leader.readApplied(from -> dryRun(from, request), reply -> reply.accept(answer(request)), done);
   }
 
   private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
@@ -222,7 +216,7 @@ public final class WatchHub {
     } else {
       Set<Held> concerned = new LinkedHashSet<>();
       for (RecordMachine.Touched record : touched) {
-        concerned.addAll(keys.getOrDefault(record.key(), NO_REQUESTS));
+        concerned.addAll(keys.getOrDefault(record.key(), Collections.emptySet()));
         prefixes.stream()
             .filter(each -> each.request.matches(record.key()))
             .forEach(concerned::add);
@@ -263,10 +257,7 @@ public final class WatchHub {
     prefixes.remove(waiting);
     keys.computeIfPresent(
         waiting.request.text(),
-        (key, waitingForIt) -> {
-          waitingForIt.remove(waiting);
-          return waitingForIt.isEmpty() ? null : waitingForIt;
-        });
+        (key, others) -> others.remove(waiting) && others.isEmpty() ? null : others);
   }
 
   /** Redirects all requests after a step-down. */

@@ -24,7 +24,7 @@ final class WatchLeader implements LeaderDuty {
     this.leader = leader;
     this.replica = leader.replica;
     this.history = history;
-    this.watches = new WatchHub(replica, history, leader::readApplied);
+    this.watches = new WatchHub(leader, history);
     this.hints = new HintSource(replica, history);
   }
 

@@ -123,6 +123,10 @@ public sealed interface WatchMessage extends ClientMessage {
       Ranges.notNegative("a version", version);
       MediaType.check(contentType);
     }
+
+    int valueBytes() {
+      return value.map(Bytes::size).orElse(0);
+    }
   }
 
   /** Registers the type numbers of these messages, and what a client needs to send them. */

@@ -49,7 +49,7 @@ public final class ArcLeader {
 
   public void begin() {
     sweep.begin();
-    auditor.begin();
+    auditor.scheduleNext();
     checkpointer.begin();
   }
 

@@ -44,17 +44,13 @@ final class Auditor implements Audit.Judge {
     this.node = replica.node;
   }
 
-  void begin() {
-    scheduleNext();
-  }
-
   void end() {
     timer.cancel();
     isOpen = false;
   }
 
   /** Adds jitter, so that a node's arcs are not audited simultaneously. */
-  private void scheduleNext() {
+  void scheduleNext() {
     isOpen = false;
     long mean = node.config.auditEvery().toMillis();
     long wait = mean / 2 + node.world.random().nextLong(mean);

@@ -17,6 +17,7 @@ import io.kringle.replication.raft.MessageDispatcher;
 import io.kringle.replication.raft.RecordConsistency;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -169,8 +170,7 @@ public final class Repair {
   private void onRequest(Peer from, RepairMessage.RepairRequest request) {
     Arc wanted = new Arc(request.from(), request.to());
     boolean canHelp =
-        !replica.isRepairing()
-            && !replica.isInstalling()
+        replica.hasAllRecords()
             && replica.applied() >= request.applied()
             && replica.range().covers(wanted);
     if (!canHelp || !replica.configuration().includes(from)) {
@@ -183,10 +183,9 @@ public final class Repair {
     }
     List<ArcStorage.StoredRecord> records =
         node.storage.scan(wanted, request.after().map(StorageKeys::of), CHUNK_BYTES);
-    Optional<ArcStorage.StoredRecord> bad =
-        records.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
+    Optional<Id> bad = RecordChecksum.firstCorrupt(records);
     if (bad.isPresent()) {
-      replica.damaged(bad.get().id());
+      replica.damaged(bad.get());
       return;
     }
     node.send(

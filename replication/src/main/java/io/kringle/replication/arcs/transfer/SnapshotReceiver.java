@@ -72,9 +72,9 @@ public final class SnapshotReceiver {
     replica.followTime(offer.time());
     replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
     boolean isOther =
-        !replica.isInstalling()
-            ? !isKnown(offer.index(), offer.indexTerm())
-            : !isInstallingAt(offer.index(), offer.indexTerm());
+        replica.isInstalling()
+            ? !isInstallingAt(offer.index(), offer.indexTerm())
+            : !isKnown(offer.index(), offer.indexTerm());
     if (isOther && (offer.restart() || replica.cursor().isEmpty())) {
       begin(from, offer);
     }

@@ -14,6 +14,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.SnapshotTransfer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,11 +118,11 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
 
   @Override
   public long needed(long inherited) {
-    return stage == Stage.SENDING ? index : Math.min(inherited, oldest());
-  }
-
-  private long oldest() {
-    return stage == Stage.WAITING ? Long.MAX_VALUE : index;
+    return switch (stage) {
+      case WAITING -> inherited;
+      case OFFERED -> Math.min(inherited, index);
+      case SENDING -> index;
+    };
   }
 
   @Override
@@ -262,11 +263,10 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   private int sendChunk() {
     List<ArcStorage.StoredRecord> chunk =
         node.storage.scan(arc, after.map(StorageKeys::of), node.config.transfer().chunkBytes());
-    Optional<ArcStorage.StoredRecord> bad =
-        chunk.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
+    Optional<Id> bad = RecordChecksum.firstCorrupt(chunk);
     if (bad.isPresent()) {
       // The record is repaired while another member leads.
-      node.world.after(Duration.ZERO, () -> replica.damaged(bad.get().id()));
+      node.world.after(Duration.ZERO, () -> replica.damaged(bad.get()));
       return 0;
     }
     int size = 0;

@@ -9,9 +9,9 @@ import java.util.Optional;
  * carries them through splits, merges and snapshots. It asks only {@link #isClosed}, {@link
  * #recoveries} and {@link #epochs}, and combines them by {@link #mergedWith}.
  *
- * <p>The first two components are a watermark over the deleted keys whose deletion markers (tombstones) have
- * been purged. So no version is reused, and a retried write that may have been applied to one is
- * rejected.
+ * <p>The first two components are a watermark over the deleted keys whose deletion markers
+ * (tombstones) have been purged. So no version is reused, and a retried write that may have been
+ * applied to one is rejected.
  *
  * @param purgedIndex the highest log index that any of those keys remembered
  * @param purgedVersion the highest version that any of them had

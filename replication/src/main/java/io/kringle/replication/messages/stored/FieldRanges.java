@@ -30,7 +30,7 @@ public final class FieldRanges {
   public static void sameLineage(long generation, long term) {
     Ranges.notNegative("a generation", generation);
     Ranges.notNegative("a term", term);
-    if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
+    if (generation != 0 && !RecoveryFence.isSameLineage(generation, term)) {
       throw new IllegalArgumentException(
           "the Raft term "
               + term

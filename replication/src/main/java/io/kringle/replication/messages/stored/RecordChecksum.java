@@ -1,9 +1,12 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -38,6 +41,11 @@ public final class RecordChecksum {
   public static boolean isIntact(Bytes sealed) {
     byte[] bytes = sealed.array();
     return bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
+  }
+
+  /** Returns the id of the first row whose checksum is wrong. */
+  public static Optional<Id> firstCorrupt(List<StoredRecord> rows) {
+    return rows.stream().filter(row -> !isIntact(row.record())).findFirst().map(StoredRecord::id);
   }
 
   /** Covers all bytes after the checksum field. */

@@ -71,9 +71,14 @@ public record RecoveryFence(
     return generation >>> CHANGE_BITS;
   }
 
+  /** Whether two generations or terms date from the same recovery. */
+  public static boolean isSameLineage(long one, long other) {
+    return lineage(one) == lineage(other);
+  }
+
   /** Whether the next generation or term is still in the same lineage. */
   public static boolean hasNext(long number) {
-    return lineage(number + 1) == lineage(number);
+    return isSameLineage(number + 1, number);
   }
 
   /** Caps a term at the end of a generation's lineage. */

@@ -35,11 +35,6 @@ public sealed interface CollectionMessage extends ClientMessage {
       this(collection, request, held, id, FairShare.ANONYMOUS);
     }
 
-    @Override
-    public CollectionRequest bornAt(long applied) {
-      return this;
-    }
-
     /** It may be a read. */
     @Override
     public boolean isWrite() {
@@ -62,12 +57,7 @@ public sealed interface CollectionMessage extends ClientMessage {
   }
 
   /** Asks the leader to delete a suspended collection. */
-  record DeleteCollection(Id collection) implements CollectionMessage, Mutation, SentOnce {
-    @Override
-    public DeleteCollection bornAt(long applied) {
-      return this;
-    }
-  }
+  record DeleteCollection(Id collection) implements CollectionMessage, Mutation, SentOnce {}
 
   /**
    * Rejects a request to any collection.
