@@ -12,7 +12,8 @@ import io.kringle.replication.context.Prefetch;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.RepairMessage;
+import io.kringle.replication.messages.MemberMessage.StaleCheck;
+import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
@@ -103,11 +104,8 @@ public final class RaftGroup implements RoleTransitions {
     inbox.on(LogMessage.AppendReply.class, this::onReply);
     inbox.on(SnapshotMessage.SnapshotStatus.class, this::onReply);
     inbox.on(
-        RepairMessage.AuditReport.class,
-        (from, audited) -> audited(from, audited.round(), audited.digests()));
-    inbox.on(
-        MemberMessage.StaleCheck.class,
-        (from, check) -> replica.notifyRemoved(from, check.generation()));
+        AuditReport.class, (from, audited) -> audited(from, audited.round(), audited.digests()));
+    inbox.on(StaleCheck.class, (from, check) -> replica.notifyRemoved(from, check.generation()));
     inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
     inbox.on(
         MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));

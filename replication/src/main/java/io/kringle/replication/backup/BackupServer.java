@@ -1,8 +1,14 @@
 package io.kringle.replication.backup;
 
 import io.kringle.replication.Reads;
+import io.kringle.replication.backup.BackupMessage.SnapshotLost;
+import io.kringle.replication.backup.BackupMessage.TakeStep;
+import io.kringle.replication.backup.BackupMessage.WriteRows;
+import io.kringle.replication.backup.CutMessage.ReadDecision;
+import io.kringle.replication.backup.CutMessage.TakeSnapshot;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.replication.service.collections.CollectionHandlers;
 import io.kringle.ring.Id;
@@ -26,14 +32,10 @@ public final class BackupServer {
   public void register(CollectionHandlers handlers) {
     server.groups.subjects.addMachine(state -> new RestoreMachine(state, node.codec));
     server.groups.subjects.addDuty(leader -> new BackupLeader(leader, handlers));
+    server.onLeader(TakeStep.class, TakeStep::at, BackupLeader.class, BackupLeader::restoreStep);
     server.onLeader(
-        BackupMessage.TakeStep.class,
-        BackupMessage.TakeStep::at,
-        BackupLeader.class,
-        BackupLeader::restoreStep);
-    server.onLeader(
-        BackupMessage.WriteRows.class,
-        BackupMessage.WriteRows::at,
+        WriteRows.class,
+        WriteRows::at,
         BackupLeader.class,
         (here, request, reply) -> here.restore.write(request, reply));
     server.on(BackupMessage.ReadPage.class, this::readPage);
@@ -43,11 +45,8 @@ public final class BackupServer {
         BackupLeader.class,
         BackupLeader::pause);
     server.onLeader(
-        CutMessage.TakeSnapshot.class,
-        take -> take.range().from(),
-        BackupLeader.class,
-        this::takeSnapshot);
-    server.on(CutMessage.ReadDecision.class, this::readDecision);
+        TakeSnapshot.class, take -> take.range().from(), BackupLeader.class, this::takeSnapshot);
+    server.on(ReadDecision.class, this::readDecision);
     server.on(
         CutMessage.Renew.class,
         (request, reply) -> {
@@ -58,7 +57,7 @@ public final class BackupServer {
   }
 
   /** A former leader still serves the snapshots that it has taken. */
-  private void readPage(BackupMessage.ReadPage request, Consumer<ClientMessage.Reply> reply) {
+  private void readPage(BackupMessage.ReadPage request, Consumer<Reply> reply) {
     Reads rows = snapshots.reads(request);
     if (request.after().isEmpty()) {
       server
@@ -70,32 +69,26 @@ public final class BackupServer {
     }
   }
 
-  private void takeSnapshot(
-      BackupLeader here, CutMessage.TakeSnapshot request, Consumer<ClientMessage.Reply> reply) {
+  private void takeSnapshot(BackupLeader here, TakeSnapshot request, Consumer<Reply> reply) {
     here.snapshot(
         none -> {},
         replica ->
-            here.pause.end(request.token())
-                ? snapshots.take(replica, request)
-                : new BackupMessage.SnapshotLost(),
+            here.pause.end(request.token()) ? snapshots.take(replica, request) : new SnapshotLost(),
         reply);
   }
 
-  private void readDecision(CutMessage.ReadDecision request, Consumer<ClientMessage.Reply> reply) {
+  private void readDecision(ReadDecision request, Consumer<Reply> reply) {
     Reads row = Reads.record(Id.ofKey(request.primary()), request.primary());
     if (!node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
       reply.accept(new ClientMessage.Busy());
     }
   }
 
-  private ClientMessage.Reply nextPage(BackupMessage.ReadPage request) {
+  private Reply nextPage(BackupMessage.ReadPage request) {
     return snapshots
         .resume(request.backup(), request.after().orElseThrow())
         .orElseGet(
-            () ->
-                server.leads(request.at())
-                    ? new BackupMessage.SnapshotLost()
-                    : server.elsewhere(request.at()));
+            () -> server.leads(request.at()) ? new SnapshotLost() : server.elsewhere(request.at()));
   }
 
   /** Returns the number of storage snapshots that backups hold on this node. */

@@ -4,7 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.requests.OperationClient;
 import java.time.Duration;
@@ -41,11 +41,7 @@ final class AppendQueue {
 
   /** Appends an item after the earlier ones with the same timeout. */
   void add(
-      LedgerName ledger,
-      OpId op,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<ClientMessage.Reply>> done) {
+      LedgerName ledger, OpId op, Bytes payload, Duration timeout, Consumer<Result<Reply>> done) {
     if (size >= CAPACITY) {
       client.fail(
           done,
@@ -68,7 +64,7 @@ final class AppendQueue {
     }
   }
 
-  private void end(Consumer<Result<ClientMessage.Reply>> done, Result<ClientMessage.Reply> result) {
+  private void end(Consumer<Result<Reply>> done, Result<Reply> result) {
     size--;
     done.accept(result);
   }

@@ -11,7 +11,11 @@ import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.ledgers.LedgerMessage.LedgerPage;
+import io.kringle.replication.ledgers.LedgerMessage.LedgerSummary;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.NotLeader;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -72,25 +76,25 @@ public final class LedgerLeader implements LeaderDuty {
             () -> evictDownTo(open.size() / 2));
   }
 
-  public void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
+  public void add(LedgerMessage.Add add, Consumer<Reply> done) {
     Id id = add.ledger();
     Reads rows = from -> dryRun(from, id, add.ops().size(), add.bytes());
     leader.inOrder(
         id, add.bytes(), rows, () -> leader.admit(id, () -> append(add, done), done), done);
   }
 
-  void retain(LedgerMessage.Retain retain, Consumer<ClientMessage.Reply> done) {
+  void retain(LedgerMessage.Retain retain, Consumer<Reply> done) {
     Id id = retain.ledger();
     Reads rows = from -> dryRun(from, id, 0, 0);
     leader.inOrder(id, 0, rows, () -> leader.admit(id, () -> keep(retain, done), done), done);
   }
 
-  void readLedger(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
+  void readLedger(LedgerMessage.ReadLedger read, Consumer<Reply> done) {
     Reads page = from -> LedgerReader.dryRun(replica, from).page(read.ledger(), read.after());
     leader.readMany(0, page, reply -> readPage(read, reply), done);
   }
 
-  void describeLedger(LedgerMessage.DescribeLedger request, Consumer<ClientMessage.Reply> done) {
+  void describeLedger(LedgerMessage.DescribeLedger request, Consumer<Reply> done) {
     Reads summary = from -> LedgerReader.dryRun(replica, from).summary(request.ledger(), listeners);
     leader.readMany(0, summary, reply -> summarize(request.ledger(), reply), done);
   }
@@ -149,22 +153,22 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
-  private void append(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
+  private void append(LedgerMessage.Add add, Consumer<Reply> done) {
     Id id = add.ledger();
     int envelopes = ENVELOPE * (add.ops().size() - 1);
     Optional<OpenLedger> found =
         proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(id);
     if (found.isEmpty()) {
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      done.accept(NotLeader.UNKNOWN);
       return;
     }
     AppendReplies replies = new AppendReplies(add.ops().size(), done);
-    Map<OpId, Consumer<ClientMessage.Reply>> operations = new LinkedHashMap<>();
+    Map<OpId, Consumer<Reply>> operations = new LinkedHashMap<>();
     List<Bytes> payloads = new ArrayList<>(add.ops().size());
     for (int i = 0; i < add.ops().size(); i++) {
       int position = i;
       OpId op = add.ops().get(i);
-      Consumer<ClientMessage.Reply> callback = reply -> replies.take(position, reply);
+      Consumer<Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
       } else if (!proposals.takeOver(op, Entry.AddItems.class, id, callback)
@@ -184,7 +188,7 @@ public final class LedgerLeader implements LeaderDuty {
   private void propose(
       LedgerMessage.Add add,
       OpenLedger ledger,
-      Map<OpId, Consumer<ClientMessage.Reply>> operations,
+      Map<OpId, Consumer<Reply>> operations,
       List<Bytes> payloads) {
     long now = replica.clock.now();
     int bytes = FieldRanges.bytes(payloads);
@@ -200,8 +204,7 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Whether an item is new. If it is or may be a duplicate, {@code done} gets the reply. */
-  private boolean isNew(
-      OpId op, Id id, OpenLedger ledger, long born, Consumer<ClientMessage.Reply> done) {
+  private boolean isNew(OpId op, Id id, OpenLedger ledger, long born, Consumer<Reply> done) {
     Optional<Long> earlier = ledger.sequenceOf(op);
     if (earlier.isPresent()) {
       int audience = listeners.audience(id);
@@ -215,9 +218,9 @@ public final class LedgerLeader implements LeaderDuty {
     return true;
   }
 
-  private void keep(LedgerMessage.Retain retain, Consumer<ClientMessage.Reply> done) {
+  private void keep(LedgerMessage.Retain retain, Consumer<Reply> done) {
     Id id = retain.ledger();
-    Consumer<ClientMessage.Reply> callback = done;
+    Consumer<Reply> callback = done;
     long first = 0;
     if (retain.before() > 0) {
       long max = reader.head(id).map(head -> head.first() + OpenLedger.MAX_TRIM).orElse(0L);
@@ -237,23 +240,18 @@ public final class LedgerLeader implements LeaderDuty {
     }
   }
 
-  private void summarize(Id ledger, Consumer<ClientMessage.Reply> done) {
+  private void summarize(Id ledger, Consumer<Reply> done) {
     Optional<Ledgers.Summary> summary =
         replica.range().contains(ledger) ? reader.summary(ledger, listeners) : Optional.empty();
-    done.accept(
-        summary
-            .<ClientMessage.Reply>map(LedgerMessage.LedgerSummary::new)
-            .orElse(ClientMessage.NotLeader.UNKNOWN));
+    done.accept(summary.<Reply>map(LedgerSummary::new).orElse(NotLeader.UNKNOWN));
   }
 
-  private void readPage(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
+  private void readPage(LedgerMessage.ReadLedger read, Consumer<Reply> done) {
     Optional<Ledgers.Page> page =
         replica.range().contains(read.ledger())
             ? reader.page(read.ledger(), read.after())
             : Optional.empty();
-    done.accept(
-        page.<ClientMessage.Reply>map(LedgerMessage.LedgerPage::of)
-            .orElse(ClientMessage.NotLeader.UNKNOWN));
+    done.accept(page.<Reply>map(LedgerPage::of).orElse(NotLeader.UNKNOWN));
   }
 
   /** Notifies the listeners of committed items; returns the subscriber counts by entry index. */

@@ -10,7 +10,9 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Reads;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.ledgers.LedgerMessage.AddAllReply;
+import io.kringle.replication.ledgers.LedgerMessage.ReadLedger;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.requests.LeaderCache;
@@ -57,10 +59,7 @@ public final class RingLedgers implements Ledgers {
         LedgerLeader.class,
         LedgerLeader::retain);
     server.onLeader(
-        LedgerMessage.ReadLedger.class,
-        LedgerMessage.ReadLedger::ledger,
-        LedgerLeader.class,
-        LedgerLeader::readLedger);
+        ReadLedger.class, ReadLedger::ledger, LedgerLeader.class, LedgerLeader::readLedger);
     server.onLeader(
         LedgerMessage.DescribeLedger.class,
         LedgerMessage.DescribeLedger::ledger,
@@ -69,18 +68,15 @@ public final class RingLedgers implements Ledgers {
     client.sendVia(LedgerMessage.Add.class, bundler::send);
   }
 
-  private void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> reply) {
+  private void add(LedgerMessage.Add add, Consumer<Reply> reply) {
     node.callers.claim(add.token());
     LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
     server.leading(add.ledger(), LedgerLeader.class, reply).ifPresent(at -> at.add(charged, reply));
   }
 
-  private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
+  private void addAll(LedgerMessage.AddAll all, Consumer<Reply> reply) {
     Callbacks.gather(
-        all.adds(),
-        this::add,
-        each ->
-            reply.accept(LedgerMessage.AddAllReply.of(each.toArray(ClientMessage.Reply[]::new))));
+        all.adds(), this::add, each -> reply.accept(AddAllReply.of(each.toArray(Reply[]::new))));
   }
 
   private OpId nextOperation() {
@@ -109,7 +105,7 @@ public final class RingLedgers implements Ledgers {
     }
   }
 
-  private static Result<Appended> appended(ClientMessage.Reply reply) {
+  private static Result<Appended> appended(Reply reply) {
     return reply instanceof DataReply.NotNext
         ? Result.failed(
             Failure.Kind.REFUSED, "the ledger (append-only log) has used up its numbers")
@@ -123,7 +119,7 @@ public final class RingLedgers implements Ledgers {
   public void read(LedgerName ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
     client.call(
         ledger.id(),
-        new LedgerMessage.ReadLedger(ledger, after),
+        new ReadLedger(ledger, after),
         timeout,
         LedgerMessage.LedgerPage.class,
         page -> page.page(after),

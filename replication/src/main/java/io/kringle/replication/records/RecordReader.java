@@ -6,11 +6,14 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordMessage.AttachedReply;
+import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +43,11 @@ public final class RecordReader {
     this.held = held;
   }
 
-  void read(Id id, String key, Consumer<ClientMessage.Reply> done) {
+  void read(Id id, String key, Consumer<Reply> done) {
     read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, done);
   }
 
-  void readAttached(Id id, RecordMessage.ReadAttached request, Consumer<ClientMessage.Reply> done) {
+  void readAttached(Id id, RecordMessage.ReadAttached request, Consumer<Reply> done) {
     read(
         id,
         request.key(),
@@ -52,9 +55,7 @@ public final class RecordReader {
           if (reply instanceof DataReply.ReadReply) {
             // In the step of that reply, so the state is the same, and in the cache.
             find(id, request.key(), done)
-                .map(
-                    state ->
-                        RecordMessage.AttachedReply.of(state, request.parts(), replica.clock.now()))
+                .map(state -> AttachedReply.of(state, request.parts(), replica.clock.now()))
                 .ifPresent(done);
           } else {
             done.accept(reply);
@@ -63,12 +64,12 @@ public final class RecordReader {
   }
 
   /** Reads a record, and waits for its intent until a time. */
-  public void read(Id id, String key, long until, Consumer<ClientMessage.Reply> done) {
+  public void read(Id id, String key, long until, Consumer<Reply> done) {
     read(id, key, until, false, done);
   }
 
   /** Reads a record so that it sees all writes that were admitted before. */
-  public void readAfterLog(Id id, String key, long until, Consumer<ClientMessage.Reply> done) {
+  public void readAfterLog(Id id, String key, long until, Consumer<Reply> done) {
     if (leader.leadership.mayPropose()) {
       leader.readAfterLog(reply -> read(id, key, until, true, reply), done);
     } else {
@@ -77,7 +78,7 @@ public final class RecordReader {
   }
 
   /** Returns the state of a record; if this replica cannot tell, it redirects the caller. */
-  public Optional<StoredState> find(Id id, String key, Consumer<ClientMessage.Reply> done) {
+  public Optional<StoredState> find(Id id, String key, Consumer<Reply> done) {
     if (!replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return Optional.empty();
@@ -90,8 +91,7 @@ public final class RecordReader {
     return state;
   }
 
-  private void read(
-      Id id, String key, long until, boolean isAfterLog, Consumer<ClientMessage.Reply> done) {
+  private void read(Id id, String key, long until, boolean isAfterLog, Consumer<Reply> done) {
     StoredState state = find(id, key, done).orElse(null);
     if (state == null) {
       return;
@@ -133,7 +133,7 @@ public final class RecordReader {
   }
 
   /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */
-  void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<ClientMessage.Reply> done) {
+  void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<Reply> done) {
     List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     List<Id> damaged = new ArrayList<>();
@@ -174,14 +174,14 @@ public final class RecordReader {
     }
   }
 
-  void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
+  void scan(RecordMessage.ScanRequest scan, Consumer<Reply> done) {
     List<String> expired = new ArrayList<>();
     if (!replica.range().contains(scan.id())) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
     KeyPageReader reader = new KeyPageReader(replica, scan, expired);
-    Optional<RecordMessage.KeyPage> page = reader.page();
+    Optional<KeyPage> page = reader.page();
     if (page.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (!expired.isEmpty()) {
@@ -196,15 +196,14 @@ public final class RecordReader {
   /**
    * Waits for each locked key by itself, because among many busy keys some intent is always there.
    */
-  private void fillIn(
-      KeyPageReader reader, RecordMessage.KeyPage page, Consumer<ClientMessage.Reply> done) {
+  private void fillIn(KeyPageReader reader, KeyPage page, Consumer<Reply> done) {
     long bytes = page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
     if (waitingPageBytes >= MAX_WAITING_PAGE_BYTES) {
       done.accept(new ClientMessage.Locked());
       return;
     }
     waitingPageBytes += bytes;
-    Callbacks.<String, ClientMessage.Reply>gather(
+    Callbacks.<String, Reply>gather(
         reader.locked(),
         (key, reply) -> read(Id.ofKey(key), key, reply),
         replies -> {
@@ -214,8 +213,7 @@ public final class RecordReader {
   }
 
   /** Commits the expiry before replying, or another leader might still return the record. */
-  private void expireFirst(
-      List<String> keys, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  private void expireFirst(List<String> keys, ReadQueue.Read request, Consumer<Reply> done) {
     if (leader.leadership.mayPropose()) {
       for (String key : keys) {
         replica.append(new Entry.Expire(replica.term(), key, replica.clock.now()));

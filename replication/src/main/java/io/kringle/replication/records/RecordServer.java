@@ -6,8 +6,15 @@ import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.ClientMessage.MutationReply;
+import io.kringle.replication.messages.ClientMessage.NotLeader;
+import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.DataReply.ReadReply;
+import io.kringle.replication.messages.DataReply.WriteAllReply;
+import io.kringle.replication.records.RecordMessage.ReadAll;
+import io.kringle.replication.records.RecordMessage.ReadStale;
+import io.kringle.replication.records.RecordMessage.ScanRequest;
+import io.kringle.replication.records.RecordMessage.WriteRequest;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -48,15 +55,11 @@ public final class RecordServer {
         read -> Id.ofKey(read.key()),
         RecordLeader.class,
         RecordLeader::readAttached);
-    server.onLeader(
-        RecordMessage.ScanRequest.class,
-        RecordMessage.ScanRequest::id,
-        RecordLeader.class,
-        RecordLeader::scan);
-    server.on(RecordMessage.ReadAll.class, this::readAll);
-    server.on(RecordMessage.ReadStale.class, this::readStale);
+    server.onLeader(ScanRequest.class, ScanRequest::id, RecordLeader.class, RecordLeader::scan);
+    server.on(ReadAll.class, this::readAll);
+    server.on(ReadStale.class, this::readStale);
 
-    server.on(RecordMessage.WriteRequest.class, this::write);
+    server.on(WriteRequest.class, this::write);
     server.on(RecordMessage.WriteAll.class, this::writeAll);
   }
 
@@ -65,14 +68,14 @@ public final class RecordServer {
     listeners.add(listener);
   }
 
-  private void write(RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> reply) {
-    RecordMessage.WriteRequest request = write.chargedTo(server.payer(write.token()));
+  private void write(WriteRequest write, Consumer<Reply> reply) {
+    WriteRequest request = write.chargedTo(server.payer(write.token()));
     Id id = Id.ofKey(request.key());
     node.callers.claim(request.token());
     server.leading(id, RecordLeader.class, reply).ifPresent(here -> here.write(id, request, reply));
   }
 
-  private void readAll(RecordMessage.ReadAll all, Consumer<ClientMessage.Reply> reply) {
+  private void readAll(ReadAll all, Consumer<Reply> reply) {
     Map<RecordLeader, Map<Integer, String>> here = new LinkedHashMap<>();
     for (int i = 0; i < all.keys().size(); i++) {
       String key = all.keys().get(i);
@@ -83,7 +86,7 @@ public final class RecordServer {
       }
     }
     if (here.isEmpty()) {
-      reply.accept(ClientMessage.NotLeader.UNKNOWN);
+      reply.accept(NotLeader.UNKNOWN);
       return;
     }
     ReadReplies together = new ReadReplies(here.size(), reply);
@@ -94,30 +97,25 @@ public final class RecordServer {
    * Drops leader hints, as the caller must look up several leaders. The reply has no room for the
    * records that the conflicts of updates bring.
    */
-  private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
+  private void writeAll(RecordMessage.WriteAll all, Consumer<Reply> reply) {
     Callbacks.gather(
         all.writes(),
-        (RecordMessage.WriteRequest write, Consumer<ClientMessage.Reply> done) ->
-            write(write.withoutUpdate(), done),
+        (WriteRequest write, Consumer<Reply> done) -> write(write.withoutUpdate(), done),
         each ->
             reply.accept(
-                new DataReply.WriteAllReply(
-                    each.stream().map(RecordServer::withoutHints).toList())));
+                new WriteAllReply(each.stream().map(RecordServer::withoutHints).toList())));
   }
 
-  private static ClientMessage.MutationReply withoutHints(ClientMessage.Reply reply) {
-    return reply instanceof ClientMessage.NotLeader
-        ? ClientMessage.NotLeader.UNKNOWN
-        : (ClientMessage.MutationReply) reply;
+  private static MutationReply withoutHints(Reply reply) {
+    return reply instanceof NotLeader ? NotLeader.UNKNOWN : (MutationReply) reply;
   }
 
-  private void readStale(RecordMessage.ReadStale read, Consumer<ClientMessage.Reply> reply) {
+  private void readStale(ReadStale read, Consumer<Reply> reply) {
     Id id = Id.ofKey(read.key());
     readStale(
         read.key(),
         found ->
-            reply.accept(
-                found.isPresent() ? DataReply.ReadReply.of(found.get()) : server.elsewhere(id)));
+            reply.accept(found.isPresent() ? ReadReply.of(found.get()) : server.elsewhere(id)));
   }
 
   /**

@@ -4,7 +4,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Timer;
 import io.kringle.replication.Transactions.TurnRequest;
 import io.kringle.replication.context.Callers;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.records.HeldRequests;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
@@ -59,11 +59,7 @@ final class KeyTurns {
    * A request for a turn. Either {@code granted} runs, or {@code done} by the time {@code until}.
    */
   record Request(
-      TurnRequest turn,
-      boolean isUpdate,
-      long until,
-      Runnable granted,
-      Consumer<ClientMessage.Reply> done) {}
+      TurnRequest turn, boolean isUpdate, long until, Runnable granted, Consumer<Reply> done) {}
 
   KeyTurns(World world, Callers callers) {
     this.world = world;
@@ -142,7 +138,7 @@ final class KeyTurns {
   }
 
   /** Holds a write until the current turn ends. */
-  void hold(String key, int bytes, long until, Runnable retry, Consumer<ClientMessage.Reply> done) {
+  void hold(String key, int bytes, long until, Runnable retry, Consumer<Reply> done) {
     writes.hold(key, bytes, until, retry, done);
   }
 

@@ -8,8 +8,9 @@ import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
-import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.DataReply.ReadReply;
+import io.kringle.replication.messages.DataReply.WriteReply;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
@@ -57,7 +58,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     records.intercept(this);
   }
 
-  void observe(TransactionMessage.Observe request, Consumer<ClientMessage.Reply> done) {
+  void observe(TransactionMessage.Observe request, Consumer<Reply> done) {
     String key = request.key();
     Id id = Id.ofKey(key);
     long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
@@ -76,12 +77,11 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   }
 
   /** With a turn, the read sees all writes that were admitted before. */
-  private void read(
-      Id id, String key, long until, boolean hasTurn, Consumer<ClientMessage.Reply> done) {
-    Consumer<ClientMessage.Reply> stamped =
+  private void read(Id id, String key, long until, boolean hasTurn, Consumer<Reply> done) {
+    Consumer<Reply> stamped =
         reply ->
             done.accept(
-                reply instanceof DataReply.ReadReply record
+                reply instanceof ReadReply record
                     ? new TransactionMessage.Observed(record, replica.known(), tickets.last())
                     : reply);
     if (hasTurn) {
@@ -91,11 +91,11 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     }
   }
 
-  void validate(TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+  void validate(TransactionMessage.Validate request, Consumer<Reply> done) {
     String key = request.key();
     Id id = Id.ofKey(key);
     ReadQueue.Read check = leader.unlessClosed(reply -> check(id, request, reply));
-    Consumer<ClientMessage.Reply> endTurn =
+    Consumer<Reply> endTurn =
         reply -> {
           turns.release(key, request.turn());
           done.accept(reply);
@@ -108,8 +108,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
    * Checks a record that a transaction has read. A key without a version may have had a value
    * meanwhile, whose tombstone is already collected.
    */
-  private void check(
-      Id id, TransactionMessage.Validate request, Consumer<ClientMessage.Reply> done) {
+  private void check(Id id, TransactionMessage.Validate request, Consumer<Reply> done) {
     reader
         .find(id, request.key(), done)
         .map(
@@ -145,7 +144,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   }
 
   @Override
-  public boolean decided(Attempt write, DataReply.WriteReply reply) {
+  public boolean decided(Attempt write, WriteReply reply) {
     RecordMessage.WriteRequest request = write.request();
     turns.forget(request);
     if (request.update().isEmpty()) {
@@ -165,7 +164,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
    * Reports the conflict of an update when its turn begins. Otherwise the node with the shortest
    * round trip, the leader itself, would win every time.
    */
-  private void onConflict(Attempt write, UpdateAttempt attempt, DataReply.WriteReply conflict) {
+  private void onConflict(Attempt write, UpdateAttempt attempt, WriteReply conflict) {
     String key = write.request().key();
     long id = KeyTurns.idOf(write.request());
     Runnable report = () -> reportWithRecord(write, conflict);
@@ -184,14 +183,13 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     turns.acquire(key, new KeyTurns.Request(turn, true, until, report, refusal -> report.run()));
   }
 
-  private void reportWithRecord(Attempt write, DataReply.WriteReply conflict) {
+  private void reportWithRecord(Attempt write, WriteReply conflict) {
     records.read(
         new RecordMessage.Read(write.request().key()),
         read ->
             write.reply(
-                read instanceof DataReply.ReadReply current
-                    ? new DataReply.WriteReply(
-                        conflict.outcome(), replica.known(), Optional.of(current))
+                read instanceof ReadReply current
+                    ? new WriteReply(conflict.outcome(), replica.known(), Optional.of(current))
                     : conflict));
   }
 

@@ -11,6 +11,7 @@ import io.kringle.replication.records.RecordServer;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.replication.watches.HintMessage.Collect;
+import io.kringle.replication.watches.HintMessage.CollectArc;
 import io.kringle.replication.watches.HintMessage.Noted;
 import io.kringle.replication.watches.HintMessage.Notify;
 import io.kringle.replication.watches.HintMessage.Raise;
@@ -18,6 +19,7 @@ import io.kringle.replication.watches.HintMessage.Recall;
 import io.kringle.replication.watches.HintMessage.Report;
 import io.kringle.replication.watches.HintMessage.Subscribe;
 import io.kringle.replication.watches.HintMessage.Survey;
+import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
@@ -85,16 +87,8 @@ public final class HintTree {
                     .toList()));
     node.onDataReplaced(history::interrupt);
     groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
-    server.onLeader(
-        WatchMessage.WatchRequest.class,
-        WatchMessage.WatchRequest::at,
-        WatchLeader.class,
-        WatchLeader::watch);
-    server.onLeader(
-        HintMessage.CollectArc.class,
-        HintMessage.CollectArc::at,
-        WatchLeader.class,
-        WatchLeader::report);
+    server.onLeader(WatchRequest.class, WatchRequest::at, WatchLeader.class, WatchLeader::watch);
+    server.onLeader(CollectArc.class, CollectArc::at, WatchLeader.class, WatchLeader::report);
   }
 
   /** Makes this node's watches poll all leaders, so that no node can hide another's changes. */

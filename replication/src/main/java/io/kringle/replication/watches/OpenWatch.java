@@ -9,9 +9,10 @@ import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.watches.WatchMessage.WatchReply;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -309,11 +310,7 @@ final class OpenWatch implements Watch {
   }
 
   private void onReply(
-      WatchRange range,
-      Sent sent,
-      long reserved,
-      Runnable ended,
-      Result<ClientMessage.Reply> result) {
+      WatchRange range, Sent sent, long reserved, Runnable ended, Result<Reply> result) {
     Optional<Failure> denial = result.denial();
     denial.ifPresent(failure -> close());
     Optional<Consumer<Result<Watch>>> waiting = admission;
@@ -326,8 +323,7 @@ final class OpenWatch implements Watch {
     admit();
     reservedBytes -= reserved;
     ended.run();
-    if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
-            && ok.value() instanceof WatchMessage.WatchReply reply)
+    if (!(result instanceof Result.Ok<Reply> ok && ok.value() instanceof WatchReply reply)
         || node.world.clock() - sent.validUntil() > 0) {
       pollLater(range);
     } else if (batches.size() >= MAX_BATCHES || (heldBytes > 0 && !memory.fitsAhead(size(reply)))) {
@@ -342,7 +338,7 @@ final class OpenWatch implements Watch {
   }
 
   /** A change is often followed by more, which a long poll delivers sooner than a hint. */
-  private void proceed(WatchRange range, Sent sent, WatchMessage.WatchReply reply) {
+  private void proceed(WatchRange range, Sent sent, WatchReply reply) {
     boolean hasChanged = sent.isHeld() && !reply.changes().isEmpty();
     if (!reply.all() || hasChanged || range.isHinted()) {
       poll(range);
@@ -371,7 +367,7 @@ final class OpenWatch implements Watch {
         });
   }
 
-  private static long size(WatchMessage.WatchReply reply) {
+  private static long size(WatchReply reply) {
     long bytes = 0;
     for (WatchMessage.Change change : reply.changes()) {
       bytes += CHANGE_BYTES + change.key().length() + change.valueBytes();
@@ -379,7 +375,7 @@ final class OpenWatch implements Watch {
     return bytes;
   }
 
-  private void take(WatchRange range, Sent sent, WatchMessage.WatchReply reply) {
+  private void take(WatchRange range, Sent sent, WatchReply reply) {
     range
         .took(reply, sent.clock())
         .ifPresent(

@@ -1,6 +1,7 @@
 package io.kringle.replication.watches;
 
-import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Intent;
@@ -10,6 +11,8 @@ import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.KeyWalk;
 import io.kringle.replication.records.RecordMachine;
+import io.kringle.replication.watches.WatchMessage.WatchReply;
+import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -41,7 +44,7 @@ final class RecordChanges {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   private final Replica replica;
-  private final TreeMap<Long, ArcStorage.RecordKey> byIndex = new TreeMap<>();
+  private final TreeMap<Long, RecordKey> byIndex = new TreeMap<>();
   private final Map<String, Long> indexOf = new HashMap<>();
   private final boolean isInvalidation;
   private long since;
@@ -80,13 +83,10 @@ final class RecordChanges {
 
   /** Reads what {@link #changesFor} will read, also if there is no instance yet. */
   static void dryRun(
-      StorageReader reader,
-      Replica replica,
-      Optional<RecordChanges> known,
-      WatchMessage.WatchRequest request) {
+      StorageReader reader, Replica replica, Optional<RecordChanges> known, WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
-    if (after == WatchMessage.WatchRequest.FROM_NOW) {
+    if (after == WatchRequest.FROM_NOW) {
       return;
     }
     long since = known.map(changes -> changes.since).orElseGet(() -> start(replica));
@@ -102,9 +102,9 @@ final class RecordChanges {
     }
   }
 
-  private void readRecent(StorageReader reader, Arc arc, WatchMessage.WatchRequest request) {
+  private void readRecent(StorageReader reader, Arc arc, WatchRequest request) {
     long bytes = 0;
-    for (ArcStorage.RecordKey at : byIndex.tailMap(request.after(), false).values()) {
+    for (RecordKey at : byIndex.tailMap(request.after(), false).values()) {
       // A stored record is larger than its change.
       if (bytes <= 2L * CHUNK_BYTES && arc.contains(at.id()) && request.matches(at.key())) {
         bytes += reader.record(at.id(), at.key()).map(record -> record.size()).orElse(0);
@@ -126,9 +126,9 @@ final class RecordChanges {
       byIndex.remove(before);
     }
     indexOf.put(key, index);
-    byIndex.put(index, new ArcStorage.RecordKey(Id.ofKey(key), key));
+    byIndex.put(index, new RecordKey(Id.ofKey(key), key));
     if (byIndex.size() > MAX_KEYS) {
-      Map.Entry<Long, ArcStorage.RecordKey> eldest = byIndex.pollFirstEntry();
+      Map.Entry<Long, RecordKey> eldest = byIndex.pollFirstEntry();
       indexOf.remove(eldest.getValue().key());
       since = eldest.getKey();
     }
@@ -137,23 +137,23 @@ final class RecordChanges {
   /**
    * Whether the answer to a request is one chunk of a {@link CatchUpScan}, unless it is a reset.
    */
-  boolean needsScan(WatchMessage.WatchRequest request) {
+  boolean needsScan(WatchRequest request) {
     return !request.exact()
         && request.after() > 0
         && (request.target() != 0 || request.after() < since);
   }
 
   /** Answers from the applied state; empty if a record is corrupt. */
-  Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
+  Optional<WatchReply> changesFor(WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
     boolean mayMiss = !request.exact() && after > 0 && after < replica.marks().purgedIndex();
-    boolean isUnplaced = after == WatchMessage.WatchRequest.FROM_NOW && request.lagMillis() > 0;
+    boolean isUnplaced = after == WatchRequest.FROM_NOW && request.lagMillis() > 0;
     // An index from the future stems from a log that a forced recovery has discarded.
     if (mayMiss || isUnplaced || after > replica.applied()) {
       return Optional.of(reply(arc, 0, false, true, List.of()));
     }
-    if (after == WatchMessage.WatchRequest.FROM_NOW) {
+    if (after == WatchRequest.FROM_NOW) {
       return Optional.of(reply(arc, replica.known(), true, false, List.of()));
     }
     if (request.exact()) {
@@ -167,14 +167,13 @@ final class RecordChanges {
     return isCached ? recentChanges(arc, request) : walkByKey(arc, request);
   }
 
-  private static WatchMessage.WatchReply reply(
+  private static WatchReply reply(
       Arc arc, long upTo, boolean all, boolean reset, List<WatchMessage.Change> changes) {
-    return new WatchMessage.WatchReply(
-        arc.to(), arc.to(), upTo, all, reset, changes, Optional.empty());
+    return new WatchReply(arc.to(), arc.to(), upTo, all, reset, changes, Optional.empty());
   }
 
   /** Reports the state of a key if it has changed, or if its tombstone may have been collected. */
-  private Optional<WatchMessage.WatchReply> keyChange(Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchReply> keyChange(Arc arc, WatchRequest request) {
     long after = request.after();
     return RecordMachine.of(replica)
         .read(arc.from(), request.text())
@@ -188,14 +187,12 @@ final class RecordChanges {
             });
   }
 
-  private Optional<WatchMessage.WatchReply> recentChanges(
-      Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchReply> recentChanges(Arc arc, WatchRequest request) {
     List<WatchMessage.Change> changes = new ArrayList<>();
     long upTo = request.after();
     int bytes = 0;
-    for (Map.Entry<Long, ArcStorage.RecordKey> each :
-        byIndex.tailMap(request.after(), false).entrySet()) {
-      ArcStorage.RecordKey at = each.getValue();
+    for (Map.Entry<Long, RecordKey> each : byIndex.tailMap(request.after(), false).entrySet()) {
+      RecordKey at = each.getValue();
       if (arc.contains(at.id()) && request.matches(at.key())) {
         Optional<StoredState> state = RecordMachine.of(replica).read(at.id(), at.key());
         if (state.isEmpty()) {
@@ -217,12 +214,11 @@ final class RecordChanges {
   }
 
   /** Scans one chunk. The target index defers concurrent changes, so that none is sent twice. */
-  private Optional<WatchMessage.WatchReply> walk(Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchReply> walk(Arc arc, WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
-    List<ArcStorage.StoredRecord> chunk =
-        replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
+    List<StoredRecord> chunk = replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
     List<WatchMessage.Change> changes = new ArrayList<>();
-    for (ArcStorage.StoredRecord item : chunk) {
+    for (StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
       if (stored.isEmpty()) {
         replica.damaged(item.id());
@@ -238,12 +234,11 @@ final class RecordChanges {
     }
     Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
     return Optional.of(
-        new WatchMessage.WatchReply(
-            end, arc.to(), target, false, false, changes, Optional.empty()));
+        new WatchReply(end, arc.to(), target, false, false, changes, Optional.empty()));
   }
 
   /** As {@link #walk}, but reads only the records with the prefix. */
-  private Optional<WatchMessage.WatchReply> walkByKey(Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchReply> walkByKey(Arc arc, WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
     List<WatchMessage.Change> changes = new ArrayList<>();
     KeyWalk walk =
@@ -260,18 +255,16 @@ final class RecordChanges {
     boolean all = request.target() == 0 && next.isEmpty();
     return walk.isDamaged()
         ? Optional.empty()
-        : Optional.of(
-            new WatchMessage.WatchReply(arc.to(), arc.to(), target, all, false, changes, next));
+        : Optional.of(new WatchReply(arc.to(), arc.to(), target, all, false, changes, next));
   }
 
   /** A watch that has received nothing yet needs no tombstones. */
-  private static boolean isNews(WatchMessage.WatchRequest request, StoredState state) {
+  private static boolean isNews(WatchRequest request, StoredState state) {
     return request.after() > 0
         || (request.isInvalidation() ? state.isIndexed() : state.value().isPresent());
   }
 
-  private static WatchMessage.Change change(
-      String key, StoredState state, WatchMessage.WatchRequest request) {
+  private static WatchMessage.Change change(String key, StoredState state, WatchRequest request) {
     return new WatchMessage.Change(
         key,
         state

@@ -5,9 +5,11 @@ import io.kringle.common.Timer;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMachine;
 import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -67,15 +69,11 @@ public final class WatchHub {
   /** A held request, compared by identity. */
   private static final class Held {
     final Id sender;
-    final WatchMessage.WatchRequest request;
+    final WatchRequest request;
     final long until;
-    final Consumer<ClientMessage.Reply> done;
+    final Consumer<Reply> done;
 
-    Held(
-        Id sender,
-        WatchMessage.WatchRequest request,
-        long until,
-        Consumer<ClientMessage.Reply> done) {
+    Held(Id sender, WatchRequest request, long until, Consumer<Reply> done) {
       this.sender = sender;
       this.request = request;
       this.until = until;
@@ -91,18 +89,14 @@ public final class WatchHub {
   }
 
   /** Handles a request that arrived before leadership was confirmed, so no reply knew more. */
-  void handle(Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  void handle(Id sender, WatchRequest request, Consumer<Reply> done) {
     if (changesFor(request).isEmpty()) {
       changes.put(request.isInvalidation(), new RecordChanges(replica, request.isInvalidation()));
     }
     respond(sender, request, reply -> replyOrHold(sender, request, reply, done));
   }
 
-  private void replyOrHold(
-      Id sender,
-      WatchMessage.WatchRequest request,
-      ClientMessage.Reply reply,
-      Consumer<ClientMessage.Reply> done) {
+  private void replyOrHold(Id sender, WatchRequest request, Reply reply, Consumer<Reply> done) {
     boolean isNews =
         !(reply instanceof WatchMessage.WatchReply changed)
             || !changed.changes().isEmpty()
@@ -116,12 +110,12 @@ public final class WatchHub {
     }
   }
 
-  private FairShare shareOf(WatchMessage.WatchRequest request) {
+  private FairShare shareOf(WatchRequest request) {
     return request.exact() ? heldKeys : heldPrefixes;
   }
 
   /** Reads what {@link #handle} will read. */
-  void dryRun(StorageReader reader, WatchMessage.WatchRequest request) {
+  void dryRun(StorageReader reader, WatchRequest request) {
     if (changesFor(request).isEmpty()) {
       RecordChanges.dryRunStart(reader, replica);
     }
@@ -130,24 +124,23 @@ public final class WatchHub {
     }
   }
 
-  private Optional<RecordChanges> changesFor(WatchMessage.WatchRequest request) {
+  private Optional<RecordChanges> changesFor(WatchRequest request) {
     return Optional.ofNullable(changes.get(request.isInvalidation()));
   }
 
-  private void respond(
-      Id sender, WatchMessage.WatchRequest asked, Consumer<ClientMessage.Reply> done) {
+  private void respond(Id sender, WatchRequest asked, Consumer<Reply> done) {
     if (!replica.range().contains(asked.at())) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
-    WatchMessage.WatchRequest request = skipped(asked);
+    WatchRequest request = skipped(asked);
     if (changesFor(request).filter(each -> each.needsScan(request)).isEmpty()) {
       done.accept(answer(request));
     } else if (!scans.tryTake(sender, 0)) {
       done.accept(new ClientMessage.Busy());
     } else {
 
-      Consumer<ClientMessage.Reply> ended =
+      Consumer<Reply> ended =
           reply -> {
             scans.release(sender, 0);
             done.accept(reply);
@@ -156,25 +149,25 @@ public final class WatchHub {
     }
   }
 
-  private void readChunk(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  private void readChunk(WatchRequest request, Consumer<Reply> done) {
     leader.readApplied(from -> dryRun(from, request), reply -> reply.accept(answer(request)), done);
   }
 
-  private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
+  private Reply answer(WatchRequest request) {
     if (!replica.range().contains(request.at())) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     return changesFor(request)
         .flatMap(each -> each.changesFor(request))
-        .<ClientMessage.Reply>map(changed -> changed)
+        .<Reply>map(changed -> changed)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
   /** A resting watch may have no index, or one so old that it would cause a scan or a reset. */
-  private WatchMessage.WatchRequest skipped(WatchMessage.WatchRequest request) {
+  private WatchRequest skipped(WatchRequest request) {
     long after = request.after();
     boolean isOld =
-        after <= WatchMessage.WatchRequest.LOG_START
+        after <= WatchRequest.LOG_START
             || after < Math.max(replica.marks().purgedIndex(), replica.applied() - OLD_ENTRIES);
     if (request.exact() || request.lagMillis() == 0 || after == 0 || !isOld) {
       return request;
@@ -188,8 +181,7 @@ public final class WatchHub {
             replica.known()));
   }
 
-  private void hold(
-      Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  private void hold(Id sender, WatchRequest request, Consumer<Reply> done) {
     Held waiting = new Held(sender, request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
 
@@ -247,7 +239,7 @@ public final class WatchHub {
   }
 
   /** Skips the changes of other keys. On a busy arc they leave the cache, which forces a scan. */
-  private WatchMessage.WatchRequest advanced(WatchMessage.WatchRequest request) {
+  private WatchRequest advanced(WatchRequest request) {
     return request.exact() ? request : request.startingAfter(Math.max(request.after(), quietUpTo));
   }
 

@@ -3,6 +3,7 @@ package io.kringle.replication.arcs.leader;
 import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.LeaderLease;
 import io.kringle.replication.raft.Leadership;
@@ -133,7 +134,7 @@ public final class ArcLeader {
   }
 
   /** Runs a write once this leader may propose it, or else replies. */
-  public void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
+  public void admit(Id id, Runnable write, Consumer<Reply> done) {
     if (isClosed()) {
       done.accept(ClientMessage.Blocked.ofClosedArc());
     } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
@@ -157,7 +158,7 @@ public final class ArcLeader {
   }
 
   /** Serves a read linearizably: under the lease, or else by {@link #readIndex}. */
-  public void confirm(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  public void confirm(ReadQueue.Read request, Consumer<Reply> done) {
     LeaderLease lease = leadership.lease;
     if (!leadership.isCurrent() || !lease.isHeld()) {
       readIndex(request, done);
@@ -175,7 +176,7 @@ public final class ArcLeader {
   }
 
   /** Serves a read once a majority has confirmed that this node still led when it arrived. */
-  public void readIndex(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  public void readIndex(ReadQueue.Read request, Consumer<Reply> done) {
     if (leadership.members.mayReachMajority()) {
       reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
       replica.touch();
@@ -187,29 +188,26 @@ public final class ArcLeader {
   /**
    * Starts a request of this term once its rows are in memory, after the earlier ones for its id.
    */
-  public void inOrder(
-      Id id, int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+  public void inOrder(Id id, int bytes, Reads rows, Runnable start, Consumer<Reply> done) {
     if (!replica.node.waiting.inOrder(id, bytes, inTerm(rows), inTerm(start, done))) {
       done.accept(new ClientMessage.Busy());
     }
   }
 
   /** Starts a request of this term once its rows are in memory. */
-  public void inAnyOrder(
-      int bytes, Reads rows, Runnable start, Consumer<ClientMessage.Reply> done) {
+  public void inAnyOrder(int bytes, Reads rows, Runnable start, Consumer<Reply> done) {
     if (!replica.node.waiting.inAnyOrder(bytes, inTerm(rows), inTerm(start, done))) {
       done.accept(new ClientMessage.Busy());
     }
   }
 
   /** Serves a linearizable read of any rows. */
-  public void readMany(
-      int bytes, Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  public void readMany(int bytes, Reads rows, ReadQueue.Read request, Consumer<Reply> done) {
     inAnyOrder(bytes, rows, () -> confirm(unlessClosed(request), done), done);
   }
 
   /** Continues a read for which leadership has been confirmed. */
-  public void readApplied(Reads rows, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  public void readApplied(Reads rows, ReadQueue.Read request, Consumer<Reply> done) {
     inAnyOrder(0, rows, () -> unlessClosed(request).answer(done), done);
   }
 
@@ -221,7 +219,7 @@ public final class ArcLeader {
     };
   }
 
-  private Runnable inTerm(Runnable start, Consumer<ClientMessage.Reply> done) {
+  private Runnable inTerm(Runnable start, Consumer<Reply> done) {
     return () -> {
       if (hasEnded) {
         done.accept(ClientMessage.NotLeader.UNKNOWN);
@@ -232,7 +230,7 @@ public final class ArcLeader {
   }
 
   /** Serves a read once the whole log is applied, so that it sees every admitted write. */
-  public void readAfterLog(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
+  public void readAfterLog(ReadQueue.Read request, Consumer<Reply> done) {
     reads.add(request, replica.log.last(), done);
     replica.touch();
   }

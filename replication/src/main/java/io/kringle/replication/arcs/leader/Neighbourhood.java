@@ -1,7 +1,7 @@
 package io.kringle.replication.arcs.leader;
 
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.NeighboursReply;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -37,10 +37,7 @@ public final class Neighbourhood {
   private final boolean isReported;
 
   private Neighbourhood(
-      ReplicationContext node,
-      ClientMessage.NeighboursReply reply,
-      List<Peer> members,
-      boolean isReported) {
+      ReplicationContext node, NeighboursReply reply, List<Peer> members, boolean isReported) {
     this.node = node;
     this.members = members;
     this.reach = reply.reach();
@@ -63,12 +60,12 @@ public final class Neighbourhood {
   }
 
   public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
-    return new Neighbourhood(node, ClientMessage.NeighboursReply.of(node.ring), members, false);
+    return new Neighbourhood(node, NeighboursReply.of(node.ring), members, false);
   }
 
   /** Returns the neighbourhood that the owner of an arc has reported. */
   public static Neighbourhood of(
-      ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
+      ReplicationContext node, NeighboursReply reply, List<Peer> members) {
     return new Neighbourhood(node, reply, members, true);
   }
 

@@ -2,7 +2,8 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.common.Result;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.NeighboursReply;
+import io.kringle.replication.messages.ClientMessage.NeighboursRequest;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.ring.Id;
@@ -25,7 +26,7 @@ final class NeighbourhoodLookup {
 
   private final ReplicationContext node;
   private final Leadership leadership;
-  private Optional<ClientMessage.NeighboursReply> reply = Optional.empty();
+  private Optional<NeighboursReply> reply = Optional.empty();
   private boolean inFlight;
   private long freshUntil;
 
@@ -56,17 +57,13 @@ final class NeighbourhoodLookup {
     inFlight = true;
     reply = Optional.empty();
     node.routing.ask(
-        now.arc().from(),
-        new ClientMessage.NeighboursRequest(now.arc(), node.self()),
-        TIMEOUT,
-        this::onReply);
+        now.arc().from(), new NeighboursRequest(now.arc(), node.self()), TIMEOUT, this::onReply);
   }
 
   private void onReply(Result<Message> result) {
     inFlight = false;
     freshUntil = node.world.now() + FRESH.toNanos();
-    if (result instanceof Result.Ok<Message> ok
-        && ok.value() instanceof ClientMessage.NeighboursReply around) {
+    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof NeighboursReply around) {
       reply = Optional.of(around);
       leadership.reconcile();
     }

@@ -7,6 +7,7 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.QueueShares;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.raft.Effects;
@@ -50,10 +51,9 @@ public final class Proposals {
     final int bytes;
     final String payer;
     final Operation op;
-    Consumer<ClientMessage.Reply> done;
+    Consumer<Reply> done;
 
-    Proposal(
-        long index, int bytes, String payer, Operation op, Consumer<ClientMessage.Reply> done) {
+    Proposal(long index, int bytes, String payer, Operation op, Consumer<Reply> done) {
       this.index = index;
       this.bytes = bytes;
       this.payer = payer;
@@ -78,8 +78,7 @@ public final class Proposals {
   }
 
   /** If the operation is pending, redirects its reply to this retry, and returns true. */
-  public boolean takeOver(
-      OpId op, Class<? extends Entry> type, Id target, Consumer<ClientMessage.Reply> done) {
+  public boolean takeOver(OpId op, Class<? extends Entry> type, Id target, Consumer<Reply> done) {
     Optional<Proposal> twin =
         Optional.ofNullable(byOperation.get(new Operation(op, type, Optional.of(target))));
     twin.ifPresent(
@@ -91,15 +90,14 @@ public final class Proposals {
   }
 
   /** Appends an entry for a new operation; if that is rejected, replies and returns false. */
-  public boolean propose(OpId op, Entry entry, Consumer<ClientMessage.Reply> done) {
+  public boolean propose(OpId op, Entry entry, Consumer<Reply> done) {
     return propose(entry, FairShare.ANONYMOUS, Collections.singletonMap(op, done));
   }
 
   /** Appends an entry for several new operations, given in the order of the entry. */
-  public boolean propose(
-      Entry entry, String token, Map<OpId, Consumer<ClientMessage.Reply>> operations) {
+  public boolean propose(Entry entry, String token, Map<OpId, Consumer<Reply>> operations) {
     String payer = shares.payer(operations.size(), caller);
-    Optional<ClientMessage.Reply> refusal = refusal(entry, token, payer, operations.size());
+    Optional<Reply> refusal = refusal(entry, token, payer, operations.size());
     if (refusal.isPresent()) {
       operations.values().forEach(done -> done.accept(refusal.get()));
       return false;
@@ -123,12 +121,11 @@ public final class Proposals {
   }
 
   /** Returns the reason why an entry cannot be proposed now, if any. */
-  public Optional<ClientMessage.Reply> refusal(Entry entry, String token) {
+  public Optional<Reply> refusal(Entry entry, String token) {
     return refusal(entry, token, shares.payer(1, caller), 1);
   }
 
-  private Optional<ClientMessage.Reply> refusal(
-      Entry entry, String token, String payer, int operations) {
+  private Optional<Reply> refusal(Entry entry, String token, String payer, int operations) {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
     }

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.Names;
-import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Id;
 import java.util.HexFormat;
@@ -63,16 +63,14 @@ public final class StorageKeys {
   }
 
   /** Returns the position after which a scan continues if it skips disposable items. */
-  public static ArcStorage.RecordKey skippingDisposable(ArcStorage.RecordKey last) {
-    return isDisposable(last.id(), last.key())
-        ? new ArcStorage.RecordKey(last.id(), AFTER_COLLECTION)
-        : last;
+  public static RecordKey skippingDisposable(RecordKey last) {
+    return isDisposable(last.id(), last.key()) ? new RecordKey(last.id(), AFTER_COLLECTION) : last;
   }
 
   /** Returns the id and key under which any kind of value is stored. */
-  public static ArcStorage.RecordKey of(String key) {
+  public static RecordKey of(String key) {
     Matcher reserved = RESERVED_KEY.matcher(key);
     Id id = reserved.matches() ? Id.ofHex(reserved.group(1)) : Id.ofKey(key);
-    return new ArcStorage.RecordKey(id, key);
+    return new RecordKey(id, key);
   }
 }

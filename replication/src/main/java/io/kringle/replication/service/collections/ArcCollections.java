@@ -13,17 +13,20 @@ import io.kringle.replication.Suspension;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.DataReply.WriteReply;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.Stored.CollectionItem;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
@@ -66,11 +69,7 @@ public final class ArcCollections {
    * Passes a request to its handler. A request that this node cannot decode, or has not answered
    * when the term ends, is left to another leader.
    */
-  void handle(
-      Id sender,
-      CollectionMessage.CollectionRequest ask,
-      Optional<Message> request,
-      Consumer<ClientMessage.Reply> done) {
+  void handle(Id sender, CollectionRequest ask, Optional<Message> request, Consumer<Reply> done) {
     Id collection = ask.collection();
     Optional<ItemCollections.Handler> handler = handlers.of(collection);
     if (handler.isEmpty() || request.isEmpty()) {
@@ -147,10 +146,7 @@ public final class ArcCollections {
   }
 
   private void pass(
-      CollectionMessage.CollectionRequest ask,
-      String token,
-      Message request,
-      RequestSlots.Request open) {
+      CollectionRequest ask, String token, Message request, RequestSlots.Request open) {
     Id collection = ask.collection();
     Consumer<Message> answer =
         reply ->
@@ -162,7 +158,7 @@ public final class ArcCollections {
         () -> handlers.requests(collection).onRequest(collection, request, sender, answer));
   }
 
-  private ClientMessage.Reply encode(Message reply) {
+  private Reply encode(Message reply) {
     Bytes encoded = Bytes.of(replica.node.codec.encode(reply));
     int max = ItemCollections.MAX_MESSAGE_BYTES;
     return encoded.size() > max
@@ -202,7 +198,7 @@ public final class ArcCollections {
   }
 
   /** Deletes a collection that has failed. The sender retries until the deletion is complete. */
-  void delete(Id collection, Consumer<ClientMessage.Reply> done) {
+  void delete(Id collection, Consumer<Reply> done) {
     if (eraser.isDeleting(collection)) {
       done.accept(new ClientMessage.Dropped());
     } else if (suspensions.hasFailed(collection)) {
@@ -308,7 +304,7 @@ public final class ArcCollections {
             change.removed(),
             replica.clock.now(),
             addsData);
-    Optional<ClientMessage.Reply> refusal = proposals.refusal(entry, change.token());
+    Optional<Reply> refusal = proposals.refusal(entry, change.token());
     if (refusal.isPresent()) {
       if (refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace) {
         return refused(Failure.Kind.NO_SPACE, outOfSpace.message());
@@ -319,8 +315,7 @@ public final class ArcCollections {
               Failure.Kind.UNAVAILABLE,
               "a majority of the replicas is unreachable, so the change cannot be committed");
     }
-    Consumer<ClientMessage.Reply> decided =
-        reply -> done.accept(reply instanceof DataReply.WriteReply);
+    Consumer<Reply> decided = reply -> done.accept(reply instanceof WriteReply);
     handlers.changeReplica(
         () -> proposals.propose(entry, change.token(), Collections.singletonMap(op, decided)));
     return Optional.empty();
@@ -336,16 +331,14 @@ public final class ArcCollections {
 
   /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
   Optional<Bytes> item(Id collection, String key) {
-    WriteBuffer.Found<Stored.CollectionItem> found =
+    WriteBuffer.Found<CollectionItem> found =
         new WriteBuffer(itemReader.source(), replica.node.codec)
             .stored(
-                Stored.CollectionItem.class,
-                collection,
-                StorageKeys.ofCollectionItem(collection, key));
+                CollectionItem.class, collection, StorageKeys.ofCollectionItem(collection, key));
     if (found.isDamaged()) {
       damaged(collection);
     }
-    return found.value().map(Stored.CollectionItem::value);
+    return found.value().map(CollectionItem::value);
   }
 
   /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
@@ -358,7 +351,7 @@ public final class ArcCollections {
         return List.of();
       }
       Optional<String> key = StorageKeys.keyOnCollection(stored.key());
-      if (key.isPresent() && opened.get() instanceof Stored.CollectionItem item) {
+      if (key.isPresent() && opened.get() instanceof CollectionItem item) {
         items.add(new ItemCollections.Item(key.get(), item.value()));
       }
     }

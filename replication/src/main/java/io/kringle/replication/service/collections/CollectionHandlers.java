@@ -2,6 +2,7 @@ package io.kringle.replication.service.collections;
 
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.RequestHandler;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
@@ -26,18 +27,14 @@ public final class CollectionHandlers {
   /** The error that has interrupted {@link #changeReplica}, and must end the node's instance. */
   private @Nullable Error fatal;
 
-  private record Registered(
-      ItemCollections.RequestHandler requests, ItemCollections.Handler handler) {}
+  private record Registered(RequestHandler requests, ItemCollections.Handler handler) {}
 
   CollectionHandlers(World world) {
     this.world = world;
   }
 
   /** Registers the handler of a kind, as {@link ItemCollections#register} specifies. */
-  void register(
-      CollectionKind kind,
-      ItemCollections.RequestHandler requests,
-      ItemCollections.Handler handler) {
+  void register(CollectionKind kind, RequestHandler requests, ItemCollections.Handler handler) {
     if (byKind.putIfAbsent(kind, new Registered(requests, handler)) != null) {
       throw new IllegalStateException(kind + " already has a handler");
     }
@@ -49,7 +46,7 @@ public final class CollectionHandlers {
   }
 
   /** Returns the handler of the requests for a collection whose kind is registered here. */
-  ItemCollections.RequestHandler requests(Id collection) {
+  RequestHandler requests(Id collection) {
     return Objects.requireNonNull(byKind.get(CollectionKind.of(collection))).requests();
   }
 

@@ -7,11 +7,13 @@ import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.context.QueueShares;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.LinkedHashSet;
@@ -41,7 +43,7 @@ final class CollectionLeader implements LeaderDuty {
    * Passes a request to a collection's handler. The reply is sent only after leadership is
    * confirmed, as a newer leader may have changed the collection.
    */
-  void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+  void handle(CollectionMessage.CollectionRequest ask, Consumer<Reply> done) {
     Id sender = replica.node.callers.sender();
     replica.node.callers.claim(ask.token());
     Id id = ask.collection();
@@ -50,7 +52,7 @@ final class CollectionLeader implements LeaderDuty {
         () -> {
           String payer = unconfirmed.payer(1, replica.node.callers::token);
           if (unconfirmed.admits(payer, 1)) {
-            Consumer<ClientMessage.Reply> confirm = reply -> confirmReply(reply, payer, done);
+            Consumer<Reply> confirm = reply -> confirmReply(reply, payer, done);
             leader.admit(id, () -> collections.handle(sender, ask, request, confirm), done);
           } else {
             done.accept(new ClientMessage.Busy());
@@ -60,7 +62,7 @@ final class CollectionLeader implements LeaderDuty {
     // The request waits in both its forms.
     int bytes = 2 * ask.request().size();
     // The preparation waits ahead of the request, whose own dry run therefore follows it.
-    Consumer<ClientMessage.Reply> ignored = rejection -> {};
+    Consumer<Reply> ignored = rejection -> {};
     request
         .flatMap(known -> collections.preparation(id, known))
         .ifPresent(
@@ -69,17 +71,13 @@ final class CollectionLeader implements LeaderDuty {
     leader.inOrder(id, bytes, rows, start, done);
   }
 
-  void delete(CollectionMessage.DeleteCollection request, Consumer<ClientMessage.Reply> done) {
+  void delete(CollectionMessage.DeleteCollection request, Consumer<Reply> done) {
     leader.admit(request.collection(), () -> collections.delete(request.collection(), done), done);
   }
 
-  private void confirmReply(
-      ClientMessage.Reply reply, String payer, Consumer<ClientMessage.Reply> done) {
+  private void confirmReply(Reply reply, String payer, Consumer<Reply> done) {
     if (leader.isSettled()) {
-      int bytes =
-          reply instanceof CollectionMessage.CollectionReply response
-              ? response.answer().size()
-              : 0;
+      int bytes = reply instanceof CollectionReply response ? response.answer().size() : 0;
       unconfirmed.add(payer, bytes);
       leader.confirm(
           same -> same.accept(reply),

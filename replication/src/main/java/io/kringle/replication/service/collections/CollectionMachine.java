@@ -3,6 +3,7 @@ package io.kringle.replication.service.collections;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.NotLeader;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -29,10 +30,7 @@ final class CollectionMachine implements StateMachine {
   public boolean apply(long index, Entry entry, Arc arc, Effects effects) {
     if (entry instanceof Entry.ChangeCollection change) {
       effects.reply(
-          index,
-          arc.contains(change.collection())
-              ? apply(index, change)
-              : ClientMessage.NotLeader.UNKNOWN);
+          index, arc.contains(change.collection()) ? apply(index, change) : NotLeader.UNKNOWN);
       change.puts().forEach(item -> effects.countValue(item.value().size()));
     }
     return true;
