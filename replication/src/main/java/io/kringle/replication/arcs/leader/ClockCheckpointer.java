@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Regularly saves the replicated clock of an idle key range while an expiry or timer is pending.
- * After a crash, a clock resumes from the latest time in the log, so without checkpoints an arc
- * that crashes regularly would never reach its deadlines.
+ * Regularly writes the time to the log of an idle key range, so that crashes do not postpone its
+ * expiries and timers forever. After a crash, a clock resumes from the latest time in the log, so
+ * without checkpoints an arc that crashes regularly would never reach its deadlines.
  *
  * <p>A checkpoint is a log entry, so every electable member has it, and it never exceeds the clock
  * of the leader: nothing becomes due early. An arc without deadlines writes and sends nothing, and

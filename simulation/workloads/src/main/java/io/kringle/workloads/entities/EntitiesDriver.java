@@ -219,9 +219,27 @@ public final class EntitiesDriver implements Driver {
     Optional<String> pending = checker.pending(audited);
     if (pending.isEmpty() && context.violation().isEmpty()) {
       checkTotal();
-      StoreChecker.contradiction(history).ifPresent(context::fail);
+      StoreChecker.contradiction(history.stream().map(this::resolved).toList())
+          .ifPresent(context::fail);
     }
     return pending;
+  }
+
+  /**
+   * Takes the outcome of an append that had no response from the final journal. The search for a
+   * valid order is exponential in the number of unknown outcomes, and a burst leaves many.
+   */
+  private Operation resolved(Operation operation) {
+    if (operation.outcome() instanceof Operation.Unknown
+        && operation.call() instanceof Operation.Write write
+        && operation.key().startsWith("register/" + restores + "/")) {
+      Long entry = Long.valueOf(write.value().orElseThrow());
+      int size = audited.getOrDefault(operation.key(), Journals.EMPTY).entries().indexOf(entry) + 1;
+      Operation.Outcome outcome = size == 0 ? new Operation.Failed() : new Operation.Written(size);
+      return new Operation(
+          operation.client(), operation.key(), write, outcome, operation.invoked(), context.now());
+    }
+    return operation;
   }
 
   private void checkTotal() {

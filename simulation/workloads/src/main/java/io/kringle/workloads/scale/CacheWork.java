@@ -7,7 +7,10 @@ import io.kringle.sim.fleet.Application;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and loads one cache in the scalability simulation. An entry's value is its key. */
+/**
+ * Reads entries of one cache, and computes the missing ones, in the scalability simulation. An
+ * entry's value is its key.
+ */
 final class CacheWork extends Work {
   private static final String NAME = "shared";
   private static final Duration INTERVAL = Duration.ofSeconds(10);

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A way to run a system: where the load runs, how durable a write is, and whether traffic is
- * encrypted. Only systems of one set-up are compared.
+ * The conditions under which a benchmark compares Kringle with other systems: where the clients
+ * run, how durable a write is, and whether traffic is encrypted. Only systems of one set-up are
+ * compared.
  */
 enum Setup {
   DEFAULT("A client and three servers, with TLS. Writes survive a crash of all processes."),

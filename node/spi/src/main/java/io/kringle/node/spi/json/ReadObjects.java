@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which objects were read from JSON, and with which unknown fields. Objects are held
- * weakly and by identity, for the whole JVM, because a request may be passed on as a task or a
- * stored value. Thread-safe.
+ * Keeps the JSON fields that a class does not know for each object that was read, so that they are
+ * written back with it. Objects are held weakly and by identity, for the whole JVM, because a
+ * request may be passed on as a task or a stored value. Thread-safe.
  *
  * <p>An object without unknown fields is remembered too, so that it does not inherit those of an
  * object that it replaces. A weak entry for each read would burden the garbage collector, so until
