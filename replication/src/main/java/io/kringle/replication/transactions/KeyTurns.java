@@ -57,9 +57,16 @@ final class KeyTurns {
 
   /**
    * A request for a turn. Either {@code granted} runs, or {@code done} by the time {@code until}.
+   *
+   * @param bytes what the request keeps in memory while it waits
    */
   record Request(
-      TurnRequest turn, boolean isUpdate, long until, Runnable granted, Consumer<Reply> done) {}
+      TurnRequest turn,
+      boolean isUpdate,
+      int bytes,
+      long until,
+      Runnable granted,
+      Consumer<Reply> done) {}
 
   KeyTurns(World world, Callers callers) {
     this.world = world;
@@ -79,7 +86,7 @@ final class KeyTurns {
       passOn(key, List.of(request));
     } else {
       contenders.hold(
-          key, key.length(), request.until(), () -> acquire(key, request), request.done());
+          key, request.bytes(), request.until(), () -> acquire(key, request), request.done());
     }
   }
 

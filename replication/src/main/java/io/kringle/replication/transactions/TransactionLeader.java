@@ -71,7 +71,12 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
                 turns.acquire(
                     key,
                     new KeyTurns.Request(
-                        request.turn().get(), false, until, () -> read.answer(done), done))
+                        request.turn().get(),
+                        false,
+                        key.length(),
+                        until,
+                        () -> read.answer(done),
+                        done))
             : () -> leader.confirm(read, done);
     leader.inOrder(id, key.length(), Reads.record(id, key), start, done);
   }
@@ -180,7 +185,9 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     TurnRequest turn = new TurnRequest(id, tickets.next(), millis, attempt.number() > 1);
     // The write is decided, so its sender gets the conflict even without a turn, before it resends.
     long until = write.until() + MAX_UPDATE_TURN.toNanos();
-    turns.acquire(key, new KeyTurns.Request(turn, true, until, report, refusal -> report.run()));
+    int bytes = write.request().bytes();
+    turns.acquire(
+        key, new KeyTurns.Request(turn, true, bytes, until, report, refusal -> report.run()));
   }
 
   private void reportWithRecord(Attempt write, WriteReply conflict) {

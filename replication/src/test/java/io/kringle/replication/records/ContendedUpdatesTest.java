@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.Records;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
@@ -12,6 +13,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.protocol.Cluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,33 @@ final class ContendedUpdatesTest {
     assertThat(Duration.ofNanos(granted - begun)).isGreaterThan(Duration.ofMillis(150));
     assertThat(Duration.ofNanos(cluster.simulation.now() - granted))
         .isGreaterThan(Duration.ofMillis(200));
+  }
+
+  @Test
+  void theValuesOfConflictsThatWaitForATurnCountAgainstTheLimit() {
+    grow(1);
+    Cluster.Node node = cluster.node(0);
+    node.put(KEY, "first");
+    Records records = node.replication.records();
+    // Each renewal of the turn lets the writes pass, and keeps their conflicts waiting.
+    Optional<Transactions.TurnRequest> turn =
+        Optional.of(new Transactions.TurnRequest(2, 1, 1_000, true));
+    for (int i = 0; i < 50; i++) {
+      node.later(
+          Duration.ofMillis(10L * i),
+          () -> records.transactions().read(KEY, turn, Cluster.TIMEOUT, read -> {}));
+    }
+    Write large = write(0, "x".repeat(512 << 10));
+    List<Result<UpdateAttempt.Outcome>> answers = new ArrayList<>();
+    for (int i = 1; i <= 20; i++) {
+      node.later(
+          Duration.ofMillis(15L * i),
+          () -> records.update(large, new UpdateAttempt(1, false), Cluster.TIMEOUT, answers::add));
+    }
+
+    cluster.run(Duration.ofMillis(500));
+
+    assertThat(answers).as("those beyond 8 MiB").hasSize(5).containsOnly(conflict(1, "first"));
   }
 
   /** With 20 nodes, a record cannot remember the writes of all. */
