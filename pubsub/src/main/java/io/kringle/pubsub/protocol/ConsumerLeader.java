@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.ConsumerMessage.CommitResult;
@@ -48,10 +49,19 @@ final class ConsumerLeader implements ServiceState {
           "the node already leads the maximum number of consumer groups for its heap and limits, or"
               + " the token has had its share of them");
 
+  private static final Failure MAY_HAVE_MEMBERS =
+      Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "the consumer group may have members that its new leader does not know yet; retry");
+
+  /** The time within which the members of a group report to a new leader. */
+  private static final long REPORT_NANOS = TopicsConfig.BEAT.multipliedBy(3).toNanos();
+
   private final ServiceContext context;
   private final SharedGroups groups;
   private final DurableSubscriptions durables;
   private final CommitValidator validator;
+  private final long createdAt;
   private Optional<GroupDispatcher> dispatcher = Optional.empty();
 
   private ConsumerLeader(
@@ -63,6 +73,7 @@ final class ConsumerLeader implements ServiceState {
     this.groups = groups;
     this.durables = durables;
     this.validator = validator;
+    this.createdAt = context.now();
   }
 
   static void start(TopicsContext topics, SharedGroups groups, DurableSubscriptions durables) {
@@ -89,6 +100,11 @@ final class ConsumerLeader implements ServiceState {
   }
 
   private void report(MemberReport report, OpenRequest<ReportAck> open) {
+    if (isIdle() && report.leaving() && offset().isEmpty()) {
+      // A late copy must not bring a deleted group back.
+      open.respond(new ReportAck());
+      return;
+    }
     if (isIdle()) {
       dispatcher = groups.newDispatcher(context, report);
       dispatcher.ifPresent(started -> started.begin(offset(), report.startAfter()));
@@ -102,18 +118,18 @@ final class ConsumerLeader implements ServiceState {
       open.complete(store(commit));
       return;
     }
+    String token = context.tokens().caller();
     validator.check(
         commit,
-        verdict ->
-            context.whenLoaded(
-                this::state,
-                () ->
-                    context.guard(
-                        () -> {
-                          if (open.isOpen()) {
-                            open.complete(verdict.then(this::store));
-                          }
-                        })));
+        verdict -> {
+          Runnable complete =
+              () -> {
+                if (open.isOpen()) {
+                  context.tokens().runAs(token, () -> open.complete(verdict.then(this::store)));
+                }
+              };
+          context.whenLoaded(this::state, () -> context.guard(complete));
+        });
   }
 
   private boolean advances(Commit commit) {
@@ -157,6 +173,10 @@ final class ConsumerLeader implements ServiceState {
   private Result<ConsumerDeleted> delete(DeleteConsumer request) {
     if (members() > 0) {
       return Result.ok(new ConsumerDeleted(true, true));
+    }
+    boolean wasActive = offset().filter(stored -> !stored.isQuiet()).isPresent();
+    if (isIdle() && wasActive && context.now() - createdAt < REPORT_NANOS) {
+      return Result.failed(MAY_HAVE_MEMBERS);
     }
     end();
     if (offset().isEmpty()) {

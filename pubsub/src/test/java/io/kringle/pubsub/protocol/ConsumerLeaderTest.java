@@ -3,6 +3,8 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.Commit;
@@ -14,8 +16,14 @@ import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.replication.ItemCollections.Change;
+import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -116,22 +124,122 @@ class ConsumerLeaderTest {
     assertThat(state(GROUP).offset()).map(CommittedOffset::low).contains(40L);
   }
 
+  @Test
+  void aNewConsumerIsChargedToTheTokenThatCreatesIt() {
+    node.publish(Cluster.TOPIC, "message");
+    cluster.run(1);
+    Peer client = new Peer(Id.MAX, Endpoint.ofClient(Id.MAX), 1);
+
+    cluster.collections.token = "subscriber";
+    call(DURABLE, new Commit(Cluster.TOPIC, "mail", client, 1, ConsumerMessage.NOBODY, 1, 0));
+    assertThat(cluster.collections.charged).isEqualTo("subscriber");
+
+    cluster.collections.token = "member";
+    call(GROUP, report(1, List.of(), List.of()));
+    assertThat(cluster.collections.charged).isEqualTo("member");
+  }
+
+  @Test
+  void aNewLeaderKeepsAGroupWhoseMembersHaveNotReportedYet() {
+    node.join(Cluster.TOPIC, "mail", GroupOptions.DEFAULT);
+    cluster.run(2.7);
+    cluster.collections.merge(Duration.ZERO);
+
+    assertThat(call(GROUP, new DeleteConsumer(GROUP)).isKept()).isTrue();
+  }
+
+  @Test
+  void aNewLeaderDeletesAGroupWhoseMembersAreGone() {
+    call(GROUP, report(1, List.of(), List.of()));
+    cluster.collections.merge(Duration.ZERO);
+
+    assertThat(call(GROUP, new DeleteConsumer(GROUP)).isKept()).isFalse();
+    assertThat(state(GROUP).offset()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatLeavesCreatesNoGroup() {
+    call(GROUP, report(1, 0, true, List.of(), List.of(), 1));
+
+    assertThat(state(GROUP).offset()).isEmpty();
+  }
+
+  @Test
+  void messagesForAMemberThatHasGoneDoNotFail() {
+    for (int i = 0; i < 3; i++) {
+      node.publish(Cluster.TOPIC, "message");
+    }
+    cluster.run(1);
+    call(GROUP, report(1, 3, false, List.of(), List.of(), 1));
+    cluster.run(2);
+
+    Cluster.Worker worker = node.join(Cluster.TOPIC, "mail", GroupOptions.DEFAULT);
+    cluster.run(5);
+    assertThat(worker.deliveries).containsExactly(1, 1, 1);
+  }
+
+  @Test
+  void aMemberCannotClaimAMessageBeyondTheWindow() {
+    long last = CommittedOffset.WINDOW + 1;
+    for (int i = 0; i < last; i++) {
+      node.publish(Cluster.TOPIC, "message");
+    }
+    cluster.run(2);
+    call(GROUP, report(1, List.of(last), List.of()));
+
+    Cluster.Worker worker = node.join(Cluster.TOPIC, "mail", GroupOptions.DEFAULT.concurrency(500));
+    cluster.run(2);
+    assertThat(worker.sequences).hasSize((int) last);
+  }
+
+  @Test
+  void aHugeRetryDelayDoesNotOverflow() {
+
+    node.publish(Cluster.TOPIC, "message");
+    cluster.run(1);
+    List<FailedMessage> aside = List.of(new FailedMessage(1, 7));
+    CommittedOffset offset = new CommittedOffset(1, List.of(), aside, true, 0);
+    Id id = ConsumerMessage.collection(GROUP);
+    Cluster.Node leader = cluster.ownerOf(id);
+    state(GROUP);
+    Bytes stored = Bytes.of(leader.services.codec().encode(offset));
+    List<Item> items = List.of(new Item(CommittedOffset.KEY, stored));
+    leader.items.change(id, new Change(items, List.of(), true, ""), isCommitted -> {});
+    cluster.run(1);
+    List<Long> one = List.of(1L);
+    call(GROUP, report(1, one, List.of()));
+
+    call(GROUP, report(2, 0, false, List.of(), one, Ranges.MAX_MILLIS));
+    assertThat(state(GROUP).offset().orElseThrow().aside())
+        .containsExactly(new FailedMessage(1, 8));
+  }
+
   private MemberReport report(long serial, List<Long> inFlight, List<Long> returned) {
+    return report(serial, 0, false, inFlight, returned, 1);
+  }
+
+  private MemberReport report(
+      long serial,
+      int concurrency,
+      boolean isLeaving,
+      List<Long> inFlight,
+      List<Long> returned,
+      long pauseMillis) {
     return new MemberReport(
         new GroupName(Cluster.TOPIC, "mail"),
         node.peer,
         1,
         serial,
         0,
-        0,
+        concurrency,
         60_000,
-        false,
+        isLeaving,
         0,
         inFlight,
         List.of(),
         List.of(),
         returned,
         5,
-        1);
+        pauseMillis);
   }
 }

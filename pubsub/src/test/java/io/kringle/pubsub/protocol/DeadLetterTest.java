@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -160,6 +161,26 @@ class DeadLetterTest {
     cluster.run(10);
     assertThat(workers.get(1).sequences).containsExactly(1L, 2L, 3L);
     assertThat(workers.get(1).deliveries).containsOnly(1);
+    assertThat(deadLetters(cluster)).isEmpty();
+  }
+
+  @Test
+  void aDeliveryThatMeetsALeavingMemberFailsNoMessage() {
+    Cluster cluster = Cluster.fixed(4, 8);
+    int local = cluster.nodes.indexOf(dispatcher(cluster));
+    join(cluster, OPTIONS.maxAttempts(1).concurrency(3), sequence -> false, local);
+    List<Consumer<Boolean>> held = new ArrayList<>();
+    workers.get(0).work = held::add;
+    publish(cluster, 4);
+    cluster.run(0.5);
+    // The acknowledgement makes room for message 4, and its report delays that of the leaving.
+    held.get(0).accept(true);
+    cluster.run(0.0005);
+    workers.get(0).joined.value().leave(() -> {});
+    cluster.run(1);
+    join(cluster, OPTIONS.maxAttempts(1), sequence -> false, 3);
+    cluster.run(10);
+    assertThat(workers.get(1).sequences).containsExactly(2L, 3L, 4L);
     assertThat(deadLetters(cluster)).isEmpty();
   }
 

@@ -237,7 +237,11 @@ public final class FakeLedgers implements Ledgers {
 
   @Override
   public void describe(LedgerName ledger, Duration timeout, Consumer<Result<Summary>> done) {
-    throw new UnsupportedOperationException("topics are described on real ledgers only");
+    Page page = page(ledger.id(), 0);
+    Summary summary =
+        new Summary(
+            page.first(), page.first(), page.last(), 0, Retention.DEFAULT, 0, page.epochs());
+    world.after(ONE_WAY, () -> done.accept(Result.ok(summary)));
   }
 
   @Override

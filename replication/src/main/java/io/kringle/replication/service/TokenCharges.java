@@ -31,7 +31,8 @@ public final class TokenCharges {
     return caller;
   }
 
-  void runAs(String token, Runnable action) {
+  /** Runs an action for the token of an earlier request, whose work goes on in a later step. */
+  public void runAs(String token, Runnable action) {
     String outer = caller;
     caller = token;
     try {

@@ -119,8 +119,13 @@ public final class GroupDispatcher implements RelaySubscriber {
     Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
         SubscribeOptions.DEFAULT.from(start).buffer(window, PendingMessages.MAX_BYTES);
+    // A new group takes space from the token of its first member.
+    String token = service.tokens().caller();
     topics.subscribe(
-        name.topic(), this, options, result -> subscribed(result, committed.isEmpty()));
+        name.topic(),
+        this,
+        options,
+        result -> service.tokens().runAs(token, () -> subscribed(result, committed.isEmpty())));
   }
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
@@ -316,6 +321,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       return;
     }
     message.holder = member;
+    member.unconfirmed.add(message.sequence);
     member.inFlight().put(message.sequence, context.world().now());
     context
         .routing()
@@ -370,8 +376,13 @@ public final class GroupDispatcher implements RelaySubscriber {
   /** Removes a member that is unreachable or does not know that it is a member. */
   private void delivered(long sequence, Member member, Result<Message> response) {
     boolean isHeld = response instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
+    member.unconfirmed.remove(sequence);
     if (!isHeld && !hasEnded && member.inFlight().containsKey(sequence)) {
       pending.revoke(sequence, member);
+      if (response.hasFailed(Failure.Kind.REFUSED)) {
+        // The member is gone, so the messages on their way to it have not failed either.
+        member.unconfirmed.forEach(other -> pending.revoke(other, member));
+      }
       remove(member);
       dispatch();
     }

@@ -128,8 +128,9 @@ final class GroupMember implements Membership {
   }
 
   /**
-   * Accepts a message unless the member is leaving; returns whether it has or had the message. A
-   * delivery also confirms the membership, because the response to a report may be late or lost.
+   * Accepts a message, unless it is of a past epoch. A leaving member does not handle it, and its
+   * last report returns it. A delivery also confirms the membership, because the response to a
+   * report may be late or lost.
    */
   boolean onDeliver(GroupMessage.Deliver request) {
     if (request.epochs().current() < epochs.current()) {
@@ -141,9 +142,7 @@ final class GroupMember implements Membership {
     boolean isKnown = isHandling(request) || done.contains(sequence) || recent.contains(sequence);
     if (isKnown) {
       again(sequence);
-    } else if (isLeaving || hasEnded) {
-      return false;
-    } else {
+    } else if (!isLeaving) {
       confirm();
       returned.remove(sequence);
       reportedFailures.remove(sequence);

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +60,7 @@ final class GroupMembers {
     member.concurrency = report.concurrency();
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
     member.attempts = report.attempts();
-    member.pauseMillis = report.pauseMillis();
+    member.pauseMillis = Math.min(report.pauseMillis(), GroupOptions.MAX_RETRY_DELAY.toMillis());
     member.lastSeen = context.world().now();
     return Optional.of(member);
   }
@@ -121,6 +123,9 @@ final class GroupMembers {
 
     /** The delivery times of the messages in flight. */
     private final TreeMap<Long, Long> inFlight = new TreeMap<>();
+
+    /** The messages whose deliveries the member has not answered yet. */
+    final Set<Long> unconfirmed = new TreeSet<>();
 
     private @Nullable Peer node;
     private int concurrency;

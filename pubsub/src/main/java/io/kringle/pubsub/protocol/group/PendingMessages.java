@@ -131,7 +131,8 @@ final class PendingMessages {
   void claim(long sequence, Member member, long now) {
     Pending message = messages.get(sequence);
     boolean isFree = message == null || message.holder == null && message.lastHolder == null;
-    if (isFree && !progress.isDone(sequence) && members.holderOf(sequence) == null) {
+    boolean isOpen = progress.isInWindow(sequence) && !progress.isDone(sequence);
+    if (isFree && isOpen && members.holderOf(sequence) == null) {
       member.inFlight().put(sequence, now);
       if (message != null) {
         message.holder = member;
