@@ -94,14 +94,9 @@ record KeyOperation(String key, Optional<StoreWrite> write) {
   }
 
   static StoreJson.Result found(StoreEntry entry, long version) {
-    return new StoreJson.Result(
-        entry.key(),
-        entry.isPresent() ? 200 : 404,
-        Optional.of(version),
-        entry.contentType(),
-        JsonBytes.of(entry.value()),
-        Optional.empty(),
-        Optional.empty());
+    int status = entry.isPresent() ? 200 : 404;
+    return StoreJson.Result.of(
+        entry.key(), status, version, entry.contentType(), JsonBytes.of(entry.value()));
   }
 
   static StoreJson.Result written(StoreWrite write, WriteResult outcome, long version) {
@@ -112,13 +107,6 @@ record KeyOperation(String key, Optional<StoreWrite> write) {
       status =
           outcome.written() ? 204 : write.condition().equals(WriteCondition.PRESENT) ? 404 : 412;
     }
-    return new StoreJson.Result(
-        write.key(),
-        status,
-        Optional.of(version),
-        Optional.empty(),
-        JsonBytes.NONE,
-        Optional.empty(),
-        Optional.empty());
+    return StoreJson.Result.of(write.key(), status, version, Optional.empty(), JsonBytes.NONE);
   }
 }

@@ -3,7 +3,6 @@ package io.kringle.store.http;
 import static io.kringle.http.route.Responses.ok;
 
 import io.kringle.DeletedPage;
-import io.kringle.IdRange;
 import io.kringle.KringleStore;
 import io.kringle.ScanOptions;
 import io.kringle.StoreEntry;
@@ -12,7 +11,6 @@ import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +30,7 @@ final class PrefixHandlers {
                     new StoreJson.Page(
                         page.entries().stream().map(PrefixHandlers::entry).toList(),
                         page.next(),
-                        ifAny(page.missing()))));
+                        Optional.of(page.missing()).filter(ranges -> !ranges.isEmpty()))));
   }
 
   static CompletionStage<Response> scanKeys(Request request) {
@@ -63,10 +61,6 @@ final class PrefixHandlers {
             .withAfter(query.text("after"));
     ScanOptions limited = query.count("limit").map(options::withLimit).orElse(options);
     return query.flag("partial") ? limited.allowingPartial() : limited;
-  }
-
-  private static Optional<List<IdRange>> ifAny(List<IdRange> missing) {
-    return missing.isEmpty() ? Optional.empty() : Optional.of(missing);
   }
 
   private static StoreJson.Entry entry(StoreEntry entry) {

@@ -102,7 +102,13 @@ public final class StoreJson {
       Optional<String> contentType,
       @JsonUnwrapped JsonBytes content,
       Optional<String> type,
-      Optional<String> detail) {}
+      Optional<String> detail) {
+    static Result of(
+        String key, int status, long version, Optional<String> type, JsonBytes content) {
+      return new Result(
+          key, status, Optional.of(version), type, content, Optional.empty(), Optional.empty());
+    }
+  }
 
   /** The data of the events {@code current} and {@code reset} of a watch. */
   public record Marker() {}

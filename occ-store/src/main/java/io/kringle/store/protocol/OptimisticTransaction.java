@@ -35,6 +35,8 @@ import java.util.function.Consumer;
  */
 final class OptimisticTransaction<T> {
   private static final int MAX_ATTEMPTS = 100;
+  private static final Failure ENDED =
+      Failure.of(Failure.Kind.UNAVAILABLE, "the transaction has ended");
 
   /** Each attempt's turn is this much longer, beyond twice the time that the one before needed. */
   private static final Duration TURN_STEP = Duration.ofMillis(100);
@@ -81,7 +83,7 @@ final class OptimisticTransaction<T> {
     private final Map<String, Observation> granted = new LinkedHashMap<>();
 
     private final Map<String, Observation> reads = new LinkedHashMap<>();
-    private final Timer timeout = store.world.after(timeLeft(), this::timedOut);
+    private final Timer timeout = store.world.after(store.timeLeft(startedAt), this::timedOut);
     private Timer slow = Timer.NONE;
     private long runningSince;
     private long bytes;
@@ -91,7 +93,8 @@ final class OptimisticTransaction<T> {
     void takeTurns() {
       ticket = ticket == 0 ? records.nextTicket() : ticket;
       boolean isLate =
-          since(firstConflictAt).compareTo(OVERDUE_AFTER) >= 0 || attempts >= MAX_ATTEMPTS / 2;
+          store.since(firstConflictAt).compareTo(OVERDUE_AFTER) >= 0
+              || attempts >= MAX_ATTEMPTS / 2;
       TurnRequest turn = new TurnRequest(turnId, ticket, turnMillis, isLate && load.mayWrite);
       fetch(
           List.copyOf(turns),
@@ -139,7 +142,7 @@ final class OptimisticTransaction<T> {
         Map<String, Observation> into,
         Consumer<Result<Integer>> answered) {
       if (isDecided || hasEnded) {
-        answered.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended"));
+        answered.accept(Result.failed(ENDED));
         return;
       }
       Duration limit = turn.map(OptimisticTransaction.this::waitFor).orElse(store.timeout);
@@ -153,18 +156,14 @@ final class OptimisticTransaction<T> {
             if (!all.isOk()
                 && turn.isPresent()
                 && !hasEnded
-                && since(askedAt).compareTo(limit) >= 0) {
+                && store.since(askedAt).compareTo(limit) >= 0) {
               close();
               new Attempt().takeTurns();
               return;
             }
             all.proceed(this::end, found -> found.forEach(each -> into.put(each.key(), each)));
             answered.accept(
-                all.then(
-                    found ->
-                        hasEnded
-                            ? Result.failed(Failure.Kind.UNAVAILABLE, "the transaction has ended")
-                            : Result.ok(found.size())));
+                all.then(found -> hasEnded ? Result.failed(ENDED) : Result.ok(found.size())));
           });
     }
 
@@ -244,7 +243,8 @@ final class OptimisticTransaction<T> {
       close();
       turns.addAll(keys);
       turnId = turnId == 0 ? 1 + store.world.random().nextLong(Long.MAX_VALUE) : turnId;
-      Duration length = since(runningSince).multipliedBy(2).plus(TURN_STEP.multipliedBy(attempts));
+      Duration length =
+          store.since(runningSince).multipliedBy(2).plus(TURN_STEP.multipliedBy(attempts));
       turnMillis = Math.min(TurnRequest.MAX_MILLIS, length.toMillis());
       Attempt next = new Attempt();
       if (place.filter(own -> own.covers(keys)).isPresent()) {
@@ -260,7 +260,8 @@ final class OptimisticTransaction<T> {
           "the transaction has outlasted its time limit of %s in attempt %d, and wrote nothing";
       end(
           Result.failed(
-              Failure.Kind.UNAVAILABLE, reason.formatted(DurationText.of(timeLimit()), attempts)));
+              Failure.Kind.UNAVAILABLE,
+              reason.formatted(DurationText.of(store.timeLimit()), attempts)));
     }
 
     private void close() {
@@ -285,26 +286,13 @@ final class OptimisticTransaction<T> {
   private Duration waitFor(TurnRequest turn) {
     if (turn.isOverdue()) {
       // Many older transactions may be in line.
-      return timeLimit();
+      return store.timeLimit();
     }
-    Duration left = OVERDUE_AFTER.minus(since(firstConflictAt));
+    Duration left = OVERDUE_AFTER.minus(store.since(firstConflictAt));
     return left.compareTo(Duration.ZERO) > 0 ? left : OVERDUE_AFTER;
   }
 
   private void leaveQueues() {
     place.ifPresent(own -> own.leave(Optional.empty()));
-  }
-
-  private Duration since(long nanos) {
-    return Duration.ofNanos(store.world.now() - nanos);
-  }
-
-  private Duration timeLimit() {
-    return store.timeout.multipliedBy(Store.UPDATE_TIMEOUTS);
-  }
-
-  private Duration timeLeft() {
-    Duration left = timeLimit().minus(since(startedAt));
-    return left.isNegative() ? Duration.ZERO : left;
   }
 }

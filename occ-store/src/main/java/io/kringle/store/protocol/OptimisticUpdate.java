@@ -89,7 +89,7 @@ final class OptimisticUpdate {
     place = Optional.of(store.updates.join(Collections.singleton(key), this::start));
     arrival = store.updates.arrivals();
     if (store.updates.size(key) > 1) {
-      queueTimeout = store.world.after(timeLeft(), this::waitedTooLong);
+      queueTimeout = store.world.after(store.timeLeft(startedAt), this::waitedTooLong);
     }
   }
 
@@ -97,7 +97,7 @@ final class OptimisticUpdate {
     String reason =
         "the update of %s waited for %s behind other updates of that key; update it"
             + " less often, or use increment";
-    fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), wholeTimeout()));
+    fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), store.timeLimit()));
   }
 
   private void dequeue() {
@@ -125,7 +125,7 @@ final class OptimisticUpdate {
   }
 
   private void attempt(Known from) {
-    from.entry().proceed(this::finish, entry -> resolve(entry.after(since(from.at()))));
+    from.entry().proceed(this::finish, entry -> resolve(entry.after(store.since(from.at()))));
   }
 
   private void resolve(Entry current) {
@@ -149,19 +149,19 @@ final class OptimisticUpdate {
     /** Starts the timeout, unless the resolver has already completed. */
     void await() {
       if (!over) {
-        Duration turn = BackOff.grow(RESOLVER_TURN, attempts, timeLeft());
+        Duration turn = BackOff.grow(RESOLVER_TURN, attempts, store.timeLeft(startedAt));
         late = store.world.after(turn, this::slow);
       }
     }
 
     private void slow() {
       dequeue();
-      late = store.world.after(timeLeft(), this::late);
+      late = store.world.after(store.timeLeft(startedAt), this::late);
     }
 
     private void late() {
       over = true;
-      String reason = "the update function for " + name() + " took more than " + wholeTimeout();
+      String reason = "the update function for " + name() + " took more than " + store.timeLimit();
       fail(Failure.Kind.UNAVAILABLE, reason);
     }
 
@@ -172,12 +172,10 @@ final class OptimisticUpdate {
       }
       over = true;
       late.cancel();
-      if (resolved instanceof Result.Failed<Update<Bytes>> failed) {
-        Failure failure = failed.failure();
-        fail(failure.kind(), "the update function for " + name() + " " + failure.message());
-      } else if (resolved instanceof Result.Ok<Update<Bytes>> ok) {
-        resolved(current, ok.value());
-      }
+      resolved.ifOkOrElse(
+          update -> resolved(current, update),
+          failure ->
+              fail(failure.kind(), "the update function for " + name() + " " + failure.message()));
     }
   }
 
@@ -270,20 +268,22 @@ final class OptimisticUpdate {
     long fence = write.token() > 0 ? write.token() : previous.fence();
     Entry entry = new Entry(key, version, write.value(), write.contentType(), timeToLive, fence);
     known = Optional.of(new Known(Result.ok(entry), at, from.arrivals(), from.token()));
-    finish(Result.ok(new Updated(keepsExpiry ? entry.after(since(at)) : entry, true, attempts)));
+    finish(
+        Result.ok(new Updated(keepsExpiry ? entry.after(store.since(at)) : entry, true, attempts)));
   }
 
   private void onConflict(Optional<Known> current) {
     boolean isImmediate =
         current.isPresent() && (attempts <= IMMEDIATE_RETRIES || attempts % 2 == 0);
+    Duration elapsed = store.since(startedAt);
     Duration pause = backOff.next();
     Duration wait = isImmediate ? Duration.ZERO : pause;
     if (attempts == options.attempts()) {
       String reason = "retries exhausted: %d attempts to update %s conflicted with other writes";
       fail(Failure.Kind.RETRIES_EXHAUSTED, reason.formatted(attempts, name()));
-    } else if (elapsed().plus(wait).compareTo(wholeTimeout()) >= 0) {
+    } else if (elapsed.plus(wait).compareTo(store.timeLimit()) >= 0) {
       String reason = "the update of %s conflicted with other writes for %d ms";
-      fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), elapsed().toMillis()));
+      fail(Failure.Kind.UNAVAILABLE, reason.formatted(name(), elapsed.toMillis()));
     } else if (place.isEmpty()) {
       enqueue();
     } else if (isImmediate) {
@@ -291,23 +291,6 @@ final class OptimisticUpdate {
     } else {
       store.world.after(wait, this::read);
     }
-  }
-
-  private Duration since(long nanos) {
-    return Duration.ofNanos(store.world.now() - nanos);
-  }
-
-  private Duration elapsed() {
-    return since(startedAt);
-  }
-
-  private Duration timeLeft() {
-    Duration left = wholeTimeout().minus(elapsed());
-    return left.isNegative() ? Duration.ZERO : left;
-  }
-
-  private Duration wholeTimeout() {
-    return store.timeout.multipliedBy(Store.UPDATE_TIMEOUTS);
   }
 
   private String name() {

@@ -1,5 +1,7 @@
 package io.kringle.store.protocol;
 
+import static io.kringle.store.protocol.TransactionLimits.invalid;
+
 import io.kringle.IdRange;
 import io.kringle.Names;
 import io.kringle.ScanOptions;
@@ -67,6 +69,21 @@ public final class Store implements KeyValues {
     this.repetitions = new KeyQueues<>(later);
     this.timeout = config.timeout();
     this.maxValueBytes = config.maxValueBytes();
+  }
+
+  /** Returns the timeout of a whole update or transaction. */
+  Duration timeLimit() {
+    return timeout.multipliedBy(UPDATE_TIMEOUTS);
+  }
+
+  /** Returns what is left of {@link #timeLimit}; never negative. */
+  Duration timeLeft(long startedAt) {
+    Duration left = timeLimit().minus(since(startedAt));
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+
+  Duration since(long nanos) {
+    return Duration.ofNanos(world.now() - nanos);
   }
 
   @Override
@@ -213,10 +230,6 @@ public final class Store implements KeyValues {
 
   private <T> void fail(Consumer<Result<T>> done, Failure failure) {
     world.after(Duration.ZERO, () -> done.accept(Result.failed(failure)));
-  }
-
-  private static Failure invalid(String message) {
-    return Failure.of(Failure.Kind.INVALID, message);
   }
 
   static Entry entry(String key, Versioned found) {

@@ -17,19 +17,12 @@ public final class TransactionLimits {
   /** Checks a key, with which the transaction has {@code count} distinct keys. */
   public static Optional<Failure> ofKey(String key, int count) {
     if (count > Transaction.MAX_KEYS) {
-      return Optional.of(
-          invalid(
-              "the transaction has more than "
-                  + Transaction.MAX_KEYS
-                  + " keys, which is the maximum"));
+      String reason = "the transaction has more than %s keys, which is the maximum";
+      return Optional.of(invalid(reason.formatted(Transaction.MAX_KEYS)));
     }
     if (key.startsWith(Names.INTERNAL)) {
-      return Optional.of(
-          invalid(
-              "the key "
-                  + Names.abbreviate(key)
-                  + " is reserved; a transaction cannot use the keys below "
-                  + Names.INTERNAL));
+      String reason = "the key %s is reserved; a transaction cannot use the keys below %s";
+      return Optional.of(invalid(reason.formatted(Names.abbreviate(key), Names.INTERNAL)));
     }
     return FieldRanges.validateKey(key).map(TransactionLimits::invalid);
   }
@@ -49,17 +42,13 @@ public final class TransactionLimits {
 
   /** Checks the total size of the values that a transaction has read and written. */
   public static Optional<Failure> ofBytes(long bytes) {
+    String reason = "the values of the transaction exceed the maximum of %s bytes";
     return bytes <= Transaction.MAX_BYTES
         ? Optional.empty()
-        : Optional.of(
-            Failure.of(
-                Failure.Kind.TOO_LARGE,
-                "the values of the transaction exceed the maximum of "
-                    + Transaction.MAX_BYTES
-                    + " bytes"));
+        : Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason.formatted(Transaction.MAX_BYTES)));
   }
 
-  static Failure invalid(String message) {
+  public static Failure invalid(String message) {
     return Failure.of(Failure.Kind.INVALID, message);
   }
 }

@@ -88,16 +88,9 @@ record LiveStore(
   @Override
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
+    Executor onLoop = loop.concurrent(UPDATES);
     return new LiveStore(
-        calls,
-        watches,
-        values,
-        loop,
-        loop.concurrent(UPDATES),
-        transactions,
-        types,
-        readKeys,
-        token);
+        calls, watches, values, loop, onLoop, transactions, types, readKeys, token);
   }
 
   @Override
@@ -435,16 +428,9 @@ record LiveStore(
 
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
+    NearCacheProvider cache = new NearCacheProvider(options);
     return new LiveStore(
-        calls,
-        watches,
-        new NearCacheProvider(options),
-        handlers,
-        updates,
-        transactions,
-        types,
-        readKeys,
-        token);
+        calls, watches, cache, handlers, updates, transactions, types, readKeys, token);
   }
 
   @Override

@@ -105,10 +105,8 @@ final class LiveTransaction implements Transaction {
 
   @Override
   public void put(String key, byte[] value, Duration timeToLive) {
-    write(
-        key,
-        Update.set(value.clone()).withTimeToLive(timeToLive).withContentType(Optional.empty()),
-        token);
+    Update<byte[]> update = Update.set(value.clone()).withTimeToLive(timeToLive);
+    write(key, update.withContentType(Optional.empty()), token);
   }
 
   @Override
@@ -220,7 +218,7 @@ final class LiveTransaction implements Transaction {
 
   /** Dooms the transaction, and returns the exception to throw. */
   KringleException reject(String reason) {
-    Failure invalid = Failure.of(Failure.Kind.INVALID, reason);
+    Failure invalid = TransactionLimits.invalid(reason);
     failure = Optional.of(invalid);
     return ApiFailures.of(invalid);
   }
@@ -232,7 +230,7 @@ final class LiveTransaction implements Transaction {
           .corrections()
           .forEach((key, value) -> writes.computeIfPresent(key, (same, old) -> with(old, value)));
     } catch (IllegalArgumentException unclear) {
-      failure = Optional.of(Failure.of(Failure.Kind.INVALID, String.valueOf(unclear.getMessage())));
+      failure = Optional.of(TransactionLimits.invalid(String.valueOf(unclear.getMessage())));
     }
   }
 
@@ -253,14 +251,10 @@ final class LiveTransaction implements Transaction {
     if (result.isOk() && failure.isEmpty()) {
       correctCopies();
     }
-    Result<T> checked =
-        failure
-            .<Result<T>>map(Result::failed)
-            .orElseGet(
-                () ->
-                    result.isOk() && keys.isEmpty()
-                        ? Result.failed(TransactionLimits.NO_KEYS)
-                        : result);
+    if (result.isOk() && failure.isEmpty() && keys.isEmpty()) {
+      failure = Optional.of(TransactionLimits.NO_KEYS);
+    }
+    Result<T> checked = failure.<Result<T>>map(Result::failed).orElse(result);
     return new TransactionBody.Decision<>(
         checked.isOk() ? List.copyOf(writes.values()) : List.of(), checked);
   }

@@ -63,12 +63,14 @@ final class LiveWatch implements StoreWatch {
     return "a watcher of '" + what.text() + "'";
   }
 
-  KringleFuture<Watch> open() {
-    return calls.<Watch>ask("watch", this::open).onLoop().thenApply(this::opened);
+  KringleFuture<Void> open() {
+    return calls.<Watch>ask("watch", this::open).onLoop().thenAccept(this::opened);
   }
 
   private void open(ProtocolStack stack, Consumer<Result<Watch>> done) {
-    StoreLayer.store(stack).watch(what, at(stack)).proceed(done, watch -> watch.whenAdmitted(done));
+    WatchListener events =
+        (batch, taken) -> deliver(stack, batch.stream().map(LiveWatch::change).toList(), taken);
+    StoreLayer.store(stack).watch(what, events).proceed(done, watch -> watch.whenAdmitted(done));
   }
 
   void reopen() {
@@ -80,7 +82,7 @@ final class LiveWatch implements StoreWatch {
                   open(stack, done);
                 })
             .onLoop()
-            .thenApply(this::opened)
+            .thenAccept(this::opened)
             .onLoop()
             .exceptionally(
                 failure -> {
@@ -89,17 +91,11 @@ final class LiveWatch implements StoreWatch {
                 });
   }
 
-  private Watch opened(Watch watch) {
+  private void opened(Watch watch) {
     current = watch;
     if (closed) {
       var unused = cancel();
     }
-    return watch;
-  }
-
-  private WatchListener at(ProtocolStack stack) {
-    return (events, taken) ->
-        deliver(stack, events.stream().map(LiveWatch::change).toList(), taken);
   }
 
   /** Runs after all earlier calls, including those of a previous stack. */

@@ -57,22 +57,20 @@ public final class StoreFeature implements Feature {
 
   @Override
   public FeatureRuntime runtime(NodeContext context) {
-    StoreWatches watches = new StoreWatches(context.calls());
     return new Api(
         new LiveStore(
             context.calls(),
-            watches,
+            new StoreWatches(context.calls()),
             StoreLayer::store,
             context.handlers(),
             context.handlers().concurrent(LiveStore.UPDATES),
             context.handlers().concurrent("the function of a transaction"),
             context.payloadTypes(),
             new ReadKeys(),
-            0),
-        watches);
+            0));
   }
 
-  private record Api(KringleStore store, StoreWatches watches) implements FeatureRuntime {
+  private record Api(LiveStore store) implements FeatureRuntime {
     @Override
     public Map<Class<?>, Object> apis() {
       return Map.of(KringleStore.class, store);
@@ -80,7 +78,7 @@ public final class StoreFeature implements Feature {
 
     @Override
     public void restarted() {
-      watches.reopen();
+      store.watches().reopen();
     }
   }
 }

@@ -17,12 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Tracks the open watches of the Java API, to reopen them after a restart of the node. */
-final class StoreWatches {
-  private final CallQueue calls;
-  private final Set<LiveWatch> open = Collections.synchronizedSet(new LinkedHashSet<>());
+record StoreWatches(CallQueue calls, Set<LiveWatch> open) {
 
   StoreWatches(CallQueue calls) {
-    this.calls = calls;
+    this(calls, Collections.synchronizedSet(new LinkedHashSet<>()));
   }
 
   KringleFuture<StoreWatch> open(
