@@ -55,13 +55,6 @@ public interface TopicOperations {
   void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done);
 
   /**
-   * Deletes a durable subscription and its offset, and notifies its current holder.
-   *
-   * @param done receives whether it existed, or {@code UNAVAILABLE} or {@code OUTCOME_UNKNOWN}
-   */
-  void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done);
-
-  /**
    * Publishes a message of up to {@link #MAX_MESSAGE_BYTES}. A message too large for one ledger
    * item is stored in chunks. It still has one sequence number, is delivered whole, and counts as
    * missed if any chunk is no longer retained.

@@ -85,9 +85,8 @@ public final class Broadcasts {
    */
   public Broadcasts(World world, RingView ring, Routing routing, Supplier<String> caller) {
     this.caller = caller;
-    this.waiting =
-        FairShare.ofStored(Long.MAX_VALUE, HeapShares.BROADCASTS.of(world.maxHeapBytes()));
     this.world = world;
+    this.waiting = FairShare.ofStored(Long.MAX_VALUE, maxBytes());
     this.ring = ring;
     this.routing = routing;
     this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), token -> ids.add(token, -1, 0));
@@ -146,11 +145,8 @@ public final class Broadcasts {
 
   /** A member that denies or rejects a client's broadcast has delivered it to nobody. */
   private static <T> Result<T> unlessDenied(Result<Message> response, T value) {
-    if (response instanceof Result.Failed<Message> failed
-        && failed.failure().kind() == Failure.Kind.OVERLOADED) {
-      return Result.failed(failed.failure());
-    }
-    return response.denial().<Result<T>>map(Result::failed).orElse(Result.ok(value));
+    boolean isDenied = response.hasFailed(Failure.Kind.OVERLOADED) || response.denial().isPresent();
+    return isDenied ? response.map(any -> value) : Result.ok(value);
   }
 
   /** Without a response, any number of nodes may have received the message. */

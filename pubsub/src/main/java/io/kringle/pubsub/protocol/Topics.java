@@ -12,17 +12,11 @@ import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
-import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
-import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
-import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
-import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
-import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
@@ -33,13 +27,10 @@ import io.kringle.pubsub.messages.TreeMessage.Leave;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.MessageBundle;
 import io.kringle.pubsub.messages.TreeMessage.NotParent;
-import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
-import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
-import io.kringle.pubsub.protocol.anycast.Anycast;
 import io.kringle.pubsub.protocol.anycast.AnycastOutcome;
 import io.kringle.pubsub.protocol.anycast.AnycastRequests;
 import io.kringle.pubsub.protocol.cursor.TopicPageReader;
@@ -58,17 +49,14 @@ import io.kringle.pubsub.protocol.tree.TreeJoins;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Implements publish/subscribe on one node, with a multicast tree per topic as in Scribe (Castro,
@@ -96,15 +84,12 @@ public final class Topics implements TopicOperations {
   private static final int MAX_ACCEPTORS = 1_024;
 
   private final TopicsContext context;
-  private final TopicsCounters counters = new TopicsCounters();
   private final DurableSubscriptions durables;
   private final TopicTable topics;
   private final TreeJoins joins;
-  private final AnycastRequests requests;
+  private final AnycastRequests anycasts;
   private final SharedGroups groups;
   private final DeferredCalls acknowledgements;
-  private long numbers;
-  private int pending;
 
   public Topics(
       World world,
@@ -121,7 +106,7 @@ public final class Topics implements TopicOperations {
             ledgers,
             services,
             config,
-            counters,
+            new TopicsCounters(),
             new PageFetcher(ledgers, config.publishTimeout()),
             new MessageChunks(ledgers, config.publishTimeout()),
             new ChildSender(world),
@@ -129,13 +114,12 @@ public final class Topics implements TopicOperations {
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
-    this.requests = new AnycastRequests(context, topics);
-    this.numbers = world.random().nextLong() >>> 2;
+    this.anycasts = new AnycastRequests(context, topics);
     this.groups = new SharedGroups(context, this);
     this.acknowledgements = new DeferredCalls(world);
     ConsumerLeader.start(context, groups, durables);
     joins.serve(routing);
-    requests.serve(routing);
+    anycasts.serve(routing);
     context.payloads().onPressure(topics::shrinkCaches);
     context.payloads().onPressure(groups::shrinkCaches);
     ring.listen(topics);
@@ -186,17 +170,6 @@ public final class Topics implements TopicOperations {
   }
 
   @Override
-  public void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done) {
-    if (isName(topic, done) && isName(name, done)) {
-      IndexEntry consumer = new IndexEntry(Kind.DURABLE, topic, name);
-      context
-          .call(consumer, new DeleteConsumer(consumer))
-          .map(ConsumerDeleted::existed)
-          .start(done);
-    }
-  }
-
-  @Override
   public void publish(
       String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done) {
     if (!isName(topic, done)) {
@@ -205,9 +178,7 @@ public final class Topics implements TopicOperations {
     if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
       String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
       context.fail(done, Failure.Kind.INVALID, violation);
-    } else if (payload.size() > MAX_MESSAGE_BYTES) {
-      tooLarge(payload, MAX_MESSAGE_BYTES, done);
-    } else {
+    } else if (fits(payload, MAX_MESSAGE_BYTES, done)) {
       Consumer<Result<Ledgers.Appended>> onAppended =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
       if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || ChunkManifest.hasMagic(payload)) {
@@ -233,7 +204,9 @@ public final class Topics implements TopicOperations {
   @Override
   public void anycast(
       String topic, Bytes payload, AnycastOptions options, Consumer<Result<Bytes>> done) {
-    offer(topic, payload, 1, options, done, AnycastOutcome::anycastResult);
+    if (isName(topic, done) && fits(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done)) {
+      anycasts.send(topic, payload, 1, options, done, AnycastOutcome::anycastResult);
+    }
   }
 
   @Override
@@ -247,35 +220,8 @@ public final class Topics implements TopicOperations {
       String violation =
           "the number of subscribers that may accept an anycast must be between 1 and %d, was %d";
       context.fail(done, Failure.Kind.INVALID, violation.formatted(MAX_ACCEPTORS, acceptors));
-    } else {
-      offer(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);
-    }
-  }
-
-  private <T> void offer(
-      String topic,
-      Bytes payload,
-      int acceptors,
-      AnycastOptions options,
-      Consumer<Result<T>> done,
-      Function<AnycastOutcome, Result<T>> result) {
-    if (!isName(topic, done)) {
-      return;
-    }
-    if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES) {
-      tooLarge(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done);
-    } else if (pending >= context.config().maxPending()) {
-      String text = pending + " anycasts are already in flight; retry later";
-      context.fail(done, Failure.Kind.OVERLOADED, text);
-    } else {
-      pending++;
-      Anycast.Request request = new Anycast.Request(topic, nextId(), payload, acceptors);
-      Consumer<AnycastOutcome> ended =
-          outcome -> {
-            pending--;
-            done.accept(result.apply(outcome));
-          };
-      new Anycast(context, this::ask, request, options, ended).start();
+    } else if (isName(topic, done) && fits(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done)) {
+      anycasts.send(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);
     }
   }
 
@@ -291,11 +237,6 @@ public final class Topics implements TopicOperations {
     }
   }
 
-  private MessageId nextId() {
-    Peer self = context.self();
-    return new MessageId(self.id(), self.incarnation(), numbers++);
-  }
-
   /** Returns whether a name is valid, and fails the operation if it is not. */
   private <T> boolean isName(String name, Consumer<Result<T>> done) {
     Optional<String> violation =
@@ -304,20 +245,12 @@ public final class Topics implements TopicOperations {
     return violation.isEmpty();
   }
 
-  private <T> void tooLarge(Bytes payload, int max, Consumer<Result<T>> done) {
-    String violation = "the message has " + payload.size() + " bytes; the maximum is " + max;
-    context.fail(done, Failure.Kind.TOO_LARGE, violation);
-  }
-
-  /** Sends a request to a peer, or handles it locally in a later step. */
-  private void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    if (!context.isSelf(peer.id())) {
-      context.routing().ask(peer, request, options, done);
-    } else if (request instanceof Offer offer) {
-      context.later(() -> requests.offer(offer, done));
-    } else {
-      context.later(() -> done.accept(Result.ok(requests.probeLocal((ProbeRequest) request))));
+  private <T> boolean fits(Bytes payload, int max, Consumer<Result<T>> done) {
+    if (payload.size() > max) {
+      String violation = "the message has " + payload.size() + " bytes; the maximum is " + max;
+      context.fail(done, Failure.Kind.TOO_LARGE, violation);
     }
+    return payload.size() <= max;
   }
 
   public void received(Peer from, TreeMessage message) {
@@ -392,7 +325,7 @@ public final class Topics implements TopicOperations {
   }
 
   public TopicsCounters counters() {
-    return counters;
+    return context.counters();
   }
 
   /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
@@ -400,8 +333,7 @@ public final class Topics implements TopicOperations {
     topics.checkInvariants();
     context.pages().checkInvariants();
     context.chunks().checkInvariants();
-    requests.checkInvariants();
+    anycasts.checkInvariants();
     groups.checkInvariants();
-    Invariant.holds(pending >= 0, "the count of pending anycasts is negative", pending);
   }
 }

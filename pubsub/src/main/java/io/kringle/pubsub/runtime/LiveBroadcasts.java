@@ -25,8 +25,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** Implements {@link KringleBroadcasts}, with a bounded queue for each listener. */
-final class LiveBroadcasts implements KringleBroadcasts {
+/**
+ * Implements {@link KringleBroadcasts}, with a bounded queue for each listener.
+ *
+ * @param dropped counts the messages that were dropped because a listener was slow
+ */
+record LiveBroadcasts(
+    CallQueue calls,
+    Handlers where,
+    MemberOnly memberOnly,
+    List<Handler> listeners,
+    AtomicLong dropped)
+    implements KringleBroadcasts {
   private static final int MAX_WAITING = 1_024;
 
   /** Their maximum total size. A single message may exceed it. */
@@ -34,31 +44,13 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   private static final Logger LOG = Logs.get(KringleBroadcasts.class);
 
-  private final CallQueue calls;
-  private final Handlers where;
-  private final MemberOnly memberOnly;
-  private final Listeners listeners;
-
   LiveBroadcasts(CallQueue calls, Handlers where, MemberOnly memberOnly) {
-    this(calls, where, memberOnly, new Listeners());
-  }
-
-  private LiveBroadcasts(
-      CallQueue calls, Handlers where, MemberOnly memberOnly, Listeners listeners) {
-    this.memberOnly = memberOnly;
-    this.calls = calls;
-    this.where = where;
-    this.listeners = listeners;
-  }
-
-  private static final class Listeners {
-    private final List<Handler> all = new CopyOnWriteArrayList<>();
-    private final AtomicLong dropped = new AtomicLong();
+    this(calls, where, memberOnly, new CopyOnWriteArrayList<>(), new AtomicLong());
   }
 
   @Override
   public KringleBroadcasts onLoop() {
-    return new LiveBroadcasts(calls, where.onLoop(), memberOnly, listeners);
+    return new LiveBroadcasts(calls, where.onLoop(), memberOnly, listeners, dropped);
   }
 
   @Override
@@ -66,13 +58,13 @@ final class LiveBroadcasts implements KringleBroadcasts {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
     memberOnly.require("a client receives no broadcasts; subscribe to a topic instead");
     synchronized (listeners) {
-      if (listeners.all.size() >= MAX_LISTENERS) {
+      if (listeners.size() >= MAX_LISTENERS) {
         throw new IllegalStateException(
             MAX_LISTENERS + " broadcast handlers are already registered, which is the maximum");
       }
-      listeners.all.add(added);
+      listeners.add(added);
     }
-    return () -> listeners.all.remove(added);
+    return () -> listeners.remove(added);
   }
 
   @Override
@@ -104,12 +96,12 @@ final class LiveBroadcasts implements KringleBroadcasts {
   }
 
   private void heard(Broadcasts.Received heard) {
-    if (listeners.all.isEmpty()) {
+    if (listeners.isEmpty()) {
       return;
     }
     BroadcastMessage message =
         new BroadcastMessage(heard.origin().id().toString(), heard.payload().array());
-    for (Handler each : listeners.all) {
+    for (Handler each : listeners) {
       if (!each.offer(message)) {
         drop();
       }
@@ -118,19 +110,14 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   /** Logs one line for a burst. */
   private void drop() {
-    long before = listeners.dropped.getAndIncrement();
+    long before = dropped.getAndIncrement();
     if (before % MAX_WAITING == 0) {
       LOG.warn("a broadcast handler is too slow: {} messages were dropped", before + 1);
     }
   }
 
-  /** Returns the number of messages dropped because a listener was slow. */
-  long dropped() {
-    return listeners.dropped.get();
-  }
-
   /** A registration of a listener; the same listener may have several. */
-  private static final class Handler {
+  static final class Handler {
     private final Consumer<BroadcastMessage> handler;
     private final Executor lane;
     private final AtomicInteger waiting = new AtomicInteger();

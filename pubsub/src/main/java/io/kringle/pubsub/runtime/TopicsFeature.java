@@ -99,7 +99,7 @@ public final class TopicsFeature implements Feature {
     public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
       metrics
           .gauge("api.subscriptions", topics.consumers().size())
-          .counter("handlers.broadcasts.dropped", broadcasts.dropped());
+          .counter("handlers.broadcasts.dropped", broadcasts.dropped().get());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.messages.RingWideMessage;
@@ -45,20 +46,8 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
 
   @Override
   public void metrics(MetricsSnapshot metrics) {
-    add(topics.stats(), topics.counters(), metrics);
-    broadcasts.metrics(metrics);
-    for (GroupLags.GroupLag lag : admin.lags().poll()) {
-      metrics.series(
-          "topics.group.lag",
-          lag.messages(),
-          "topic",
-          lag.name().topic(),
-          "group",
-          lag.name().group());
-    }
-  }
-
-  private static void add(TopicsStats stats, TopicsCounters counters, MetricsSnapshot metrics) {
+    TopicsStats stats = topics.stats();
+    TopicsCounters counters = topics.counters();
     metrics
         .gauge("topics.topics", stats.topics())
         .gauge("topics.subscribers", stats.subscribers())
@@ -74,6 +63,12 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
         .counter("topics.skipped", counters.skipped)
         .counter("topics.rejoined", counters.rejoined)
         .counter("topics.failing", counters.failing);
+    broadcasts.metrics(metrics);
+    for (GroupLags.GroupLag lag : admin.lags().poll()) {
+      GroupName name = lag.name();
+      metrics.series(
+          "topics.group.lag", lag.messages(), "topic", name.topic(), "group", name.group());
+    }
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.Cluster.Node;
-import io.kringle.pubsub.protocol.Cluster.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -174,21 +173,18 @@ class DurableTest {
     Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
     publish(cluster, 5);
     cluster.run(2);
-    Outcome<Boolean> none = new Outcome<>();
-    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "another", none);
-    Outcome<Boolean> mine = new Outcome<>();
-    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "mine", mine);
+    boolean none = delete(cluster, "another");
+    boolean mine = delete(cluster, "mine");
     cluster.run(2);
-    assertThat(none.value()).isFalse();
-    assertThat(mine.value()).isTrue();
+    assertThat(none).isFalse();
+    assertThat(mine).isTrue();
     assertThat(first.ends).hasSize(1);
     publish(cluster, 5);
-    Outcome<Boolean> again = new Outcome<>();
-    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "mine", again);
+    boolean again = delete(cluster, "mine");
     Taker anew = cluster.nodes.get(3).subscribe(DURABLE).confirmed();
     publish(cluster, 5);
     cluster.run(2);
-    assertThat(again.value()).isFalse();
+    assertThat(again).isFalse();
     assertThat(anew.sequences).isEqualTo(numbers(11, 15));
     anew.cancel();
     cluster.run(1);
@@ -196,6 +192,16 @@ class DurableTest {
     Taker last = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
     cluster.run(1);
     assertThat(last.sequences).as("and it keeps its place as before").isEqualTo(numbers(16, 16));
+  }
+
+  private static boolean delete(Cluster cluster, String name) {
+    IndexEntry consumer = new IndexEntry(Kind.DURABLE, TOPIC, name);
+    return cluster
+        .nodes
+        .get(2)
+        .call(ConsumerMessage.collection(consumer), new ConsumerMessage.DeleteConsumer(consumer))
+        .value()
+        .existed();
   }
 
   @Test

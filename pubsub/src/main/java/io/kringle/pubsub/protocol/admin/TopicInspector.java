@@ -83,38 +83,34 @@ public final class TopicInspector {
         .then(
             messages ->
                 summary(MessageChunks.ledger(topic))
-                    .then(chunks -> status(topic, messages, chunks)))
+                    .then(
+                        chunks ->
+                            index
+                                .consumers(topic, "")
+                                .then(page -> status(topic, messages, chunks, page))))
         .map(status -> Optional.of(status).filter(TopicInspector::exists));
   }
 
-  private Async<TopicStatus> status(String topic, Summary messages, Summary chunks) {
+  private Async<TopicStatus> status(
+      String topic, Summary messages, Summary chunks, IndexPage page) {
     long bytes = messages.first() > messages.last() ? 0 : messages.bytes() + chunks.bytes();
-    return index
-        .consumers(topic, "")
-        .then(page -> consumers(page, messages))
-        .map(
-            found ->
-                new TopicStatus(
-                    topic,
-                    messages.retention(),
-                    messages.first(),
-                    messages.last(),
-                    bytes,
-                    messages.audience(),
-                    sorted(found.durables(), TopicStatus.Durable::name),
-                    sorted(found.groups(), TopicStatus.Group::name),
-                    found.isPartial()));
-  }
-
-  private record Consumers(
-      List<TopicStatus.Durable> durables, List<TopicStatus.Group> groups, boolean isPartial) {}
-
-  private Async<Consumers> consumers(IndexPage page, Summary messages) {
+    Async<List<TopicStatus.Group>> allGroups =
+        findAll(ofKind(Kind.GROUP, page), entry -> group(entry, messages));
     return findAll(ofKind(Kind.DURABLE, page), entry -> durable(entry, messages))
         .then(
             durables ->
-                findAll(ofKind(Kind.GROUP, page), entry -> group(entry, messages))
-                    .map(groups -> new Consumers(durables, groups, !page.next().isEmpty())));
+                allGroups.map(
+                    groups ->
+                        new TopicStatus(
+                            topic,
+                            messages.retention(),
+                            messages.first(),
+                            messages.last(),
+                            bytes,
+                            messages.audience(),
+                            sorted(durables, TopicStatus.Durable::name),
+                            sorted(groups, TopicStatus.Group::name),
+                            !page.next().isEmpty())));
   }
 
   private static <T> List<T> sorted(List<T> consumers, Function<T, String> name) {
@@ -144,10 +140,6 @@ public final class TopicInspector {
         messages,
         (offset, members) ->
             new TopicStatus.Durable(entry.name(), offset.low(), lag(offset, messages)));
-  }
-
-  private static long retainedAfter(long offset, Summary messages) {
-    return Math.max(0, messages.last() - Math.max(offset, messages.first() - 1));
   }
 
   Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
@@ -180,6 +172,7 @@ public final class TopicInspector {
             .map(FailedMessage::sequence)
             .filter(each -> each >= messages.first() && each <= offset.low())
             .count();
-    return Math.max(0, retainedAfter(offset.low(), messages) - acknowledged) + retried;
+    long retained = messages.last() - Math.max(offset.low(), messages.first() - 1);
+    return Math.max(0, retained - acknowledged) + retried;
   }
 }

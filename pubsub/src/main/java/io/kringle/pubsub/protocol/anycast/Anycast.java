@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  * <p>{@code done} is called once: every probe and offer ends by the deadline, and the last one
  * completes the anycast.
  */
-public final class Anycast {
+final class Anycast {
   private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(50);
 
   /**
@@ -51,7 +51,7 @@ public final class Anycast {
   private static final int JOINS_TO_A_NEW_ROOT = 3;
 
   private final TopicsContext context;
-  private final Requester requester;
+  private final AnycastRequests requester;
   private final Request request;
   private final AnycastOptions options;
   private final TreeWalk walk;
@@ -73,11 +73,11 @@ public final class Anycast {
   private int number;
 
   /** The message to offer, and the number of subscribers that should accept it. */
-  public record Request(String topic, MessageId id, Bytes payload, int wanted) {}
+  record Request(String topic, MessageId id, Bytes payload, int wanted) {}
 
-  public Anycast(
+  Anycast(
       TopicsContext context,
-      Requester requester,
+      AnycastRequests requester,
       Request request,
       AnycastOptions options,
       Consumer<AnycastOutcome> done) {
@@ -102,7 +102,7 @@ public final class Anycast {
     };
   }
 
-  public void start() {
+  void start() {
     if (options.order() == AnycastOptions.Order.NEAR_AND_IDLE) {
       probe(context.self());
     } else {
@@ -153,8 +153,7 @@ public final class Anycast {
 
   /** Probes the next nodes or makes the next offer. Returns false if there is nothing to do. */
   private boolean step() {
-    Iterable<Peer> probes = walk.toProbe();
-    probes.forEach(this::probe);
+    walk.toProbe().forEach(this::probe);
     if (probing > 0) {
       return true;
     }
@@ -197,11 +196,7 @@ public final class Anycast {
   }
 
   private void onRootProbed(Result<Message> answer, long begun) {
-    if (answer instanceof Result.Failed<Message> failed) {
-      outcome.rootFailed(failed.failure());
-    } else {
-      outcome.rootFound();
-    }
+    answer.ifOkOrElse(found -> outcome.rootFound(), outcome::rootFailed);
     onProbed(answer, begun);
   }
 
@@ -281,32 +276,19 @@ public final class Anycast {
 
   private void offered(Peer node, Result<Message> answer) {
     offering--;
-    if (answer instanceof Result.Failed<Message> failed) {
-      failed(failed.failure());
-    } else if (((Result.Ok<Message>) answer).value() instanceof Accepted taken) {
-      outcome.accepted(taken.reply());
-      outcome.refused(taken.refused());
-    } else if (((Result.Ok<Message>) answer).value() instanceof Declined some) {
-      outcome.refused(some.count());
-      walk.exhausted(node);
-    } else {
-      failed(Failure.of(Failure.Kind.INVALID, node + " sent an unexpected response"));
-    }
+    answer.ifOkOrElse(response -> decided(node, response), outcome::offerFailed);
     next();
   }
 
-  /** {@code OVERLOADED} means that this node had too many requests in flight, and sent nothing. */
-  private void failed(Failure failure) {
-    if (failure.kind() == Failure.Kind.OVERLOADED) {
-      outcome.notSent(failure);
+  private void decided(Peer node, Message response) {
+    if (response instanceof Accepted taken) {
+      outcome.accepted(taken.reply());
+      outcome.refused(taken.refused());
+    } else if (response instanceof Declined some) {
+      outcome.refused(some.count());
+      walk.exhausted(node);
     } else {
-      outcome.unknown(failure);
+      outcome.offerFailed(Failure.of(Failure.Kind.INVALID, node + " sent an unexpected response"));
     }
-  }
-
-  /** Sends a request to a node, which may be this one. */
-  @FunctionalInterface
-  public interface Requester {
-    void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done);
   }
 }

@@ -49,9 +49,14 @@ public final class AnycastOutcome {
     refused += count;
   }
 
-  void unknown(Failure reason) {
-    unknown++;
-    doubt = reason;
+  /** {@code OVERLOADED} means that this node had too many requests in flight, and sent nothing. */
+  void offerFailed(Failure reason) {
+    if (reason.kind() == Failure.Kind.OVERLOADED) {
+      unsent = reason;
+    } else {
+      unknown++;
+      doubt = reason;
+    }
   }
 
   /** Counts a node that did not respond. If it is dead, its children will soon rejoin. */
@@ -80,10 +85,6 @@ public final class AnycastOutcome {
     rootMissing = null;
   }
 
-  void notSent(Failure reason) {
-    unsent = reason;
-  }
-
   /** Returns the reason why some subscribers received no offer. */
   private @Nullable Failure obstacle() {
     return rootMissing == null ? unsent : rootMissing;
@@ -104,11 +105,10 @@ public final class AnycastOutcome {
     if (!replies.isEmpty()) {
       return Result.ok(replies.get(0));
     }
-    Failure reason = doubt;
-    if (reason != null) {
+    if (doubt != null) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN,
-          "a subscriber of " + topic + " may have accepted the message: " + reason.message());
+          "a subscriber of " + topic + " may have accepted the message: " + doubt.message());
     }
     return Result.failed(noAcceptor());
   }

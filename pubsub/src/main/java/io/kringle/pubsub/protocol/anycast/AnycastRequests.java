@@ -1,8 +1,12 @@
 package io.kringle.pubsub.protocol.anycast;
 
+import io.kringle.AnycastOptions;
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.AskClient;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
@@ -21,17 +25,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** Answers a node that is looking for a subscriber to accept its anycast message. */
+/** Starts the anycasts of this node, and answers the nodes that look for a subscriber here. */
 public final class AnycastRequests {
   private final TopicsContext context;
   private final TopicTable topics;
   private final AnycastOffers offers;
+  private long numbers;
+  private int pending;
 
   public AnycastRequests(TopicsContext context, TopicTable topics) {
     this.context = context;
     this.topics = topics;
     this.offers = new AnycastOffers(context);
+    this.numbers = context.world().random().nextLong() >>> 2;
   }
 
   public void serve(Routing routing) {
@@ -40,6 +48,41 @@ public final class AnycastRequests {
         Offer.class, (delivery, offer, responder) -> offer(offer, responder::complete));
     routing.onDeliver(
         AskClient.class, (delivery, request, responder) -> askClient(request, responder));
+  }
+
+  /** Offers a valid message until {@code acceptors} subscribers have accepted it. */
+  public <T> void send(
+      String topic,
+      Bytes payload,
+      int acceptors,
+      AnycastOptions options,
+      Consumer<Result<T>> done,
+      Function<AnycastOutcome, Result<T>> result) {
+    if (pending >= context.config().maxPending()) {
+      String text = pending + " anycasts are already in flight; retry later";
+      context.fail(done, Failure.Kind.OVERLOADED, text);
+      return;
+    }
+    pending++;
+    MessageId id = new MessageId(context.self().id(), context.self().incarnation(), numbers++);
+    Anycast.Request request = new Anycast.Request(topic, id, payload, acceptors);
+    Consumer<AnycastOutcome> ended =
+        outcome -> {
+          pending--;
+          done.accept(result.apply(outcome));
+        };
+    new Anycast(context, this, request, options, ended).start();
+  }
+
+  /** Sends a request to a peer, or handles it locally in a later step. */
+  void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
+    if (!context.isSelf(peer.id())) {
+      context.routing().ask(peer, request, options, done);
+    } else if (request instanceof Offer offer) {
+      context.later(() -> offer(offer, done));
+    } else {
+      context.later(() -> done.accept(Result.ok(probeLocal((ProbeRequest) request))));
+    }
   }
 
   private void askClient(AskClient request, Responder responder) {
@@ -84,7 +127,7 @@ public final class AnycastRequests {
     }
   }
 
-  public Message probeLocal(ProbeRequest probe) {
+  private Message probeLocal(ProbeRequest probe) {
     TopicNode topic = topics.find(probe.topic());
     return topic == null ? nothing(probe) : topic.probe(offers.bootId());
   }
@@ -95,12 +138,13 @@ public final class AnycastRequests {
         probe.topic(), context.self(), offers.bootId(), 0, 0, 0, rootMillis, List.of());
   }
 
-  public void offer(Offer offer, Consumer<Result<Message>> answer) {
+  private void offer(Offer offer, Consumer<Result<Message>> answer) {
     TopicNode topic = topics.find(offer.topic());
     offers.offer(offer, topic == null ? List.of() : topic.subscribers().active(), answer);
   }
 
   public void checkInvariants() {
     offers.checkInvariants();
+    Invariant.holds(pending >= 0, "the count of pending anycasts is negative", pending);
   }
 }

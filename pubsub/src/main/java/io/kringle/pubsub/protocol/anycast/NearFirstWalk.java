@@ -42,7 +42,7 @@ final class NearFirstWalk implements TreeWalk {
     Id node = below.node().id();
     seen.add(node);
     unseen.removeIf(peer -> peer.id().equals(node));
-    boolean isNew = ready.stream().noneMatch(each -> each.node.id().equals(node));
+    boolean isNew = ready.stream().noneMatch(each -> each.probed.node().id().equals(node));
     if (below.subscribers() > 0 && isNew) {
       long distance = node.equals(self) ? 0 : distances.apply(node).orElse(tookNanos);
       ready.add(new Ready(below, distance));
@@ -96,34 +96,32 @@ final class NearFirstWalk implements TreeWalk {
             .filter(each -> each.left > 0)
             .min(Comparator.comparingInt(Ready::load).thenComparingLong(each -> each.distance));
     best.ifPresent(Ready::take);
-    return best.map(each -> new Candidate(each.node, each.bootId));
+    return best.map(each -> new Candidate(each.probed.node(), each.probed.bootId()));
   }
 
   @Override
   public void exhausted(Peer node) {
-    ready.stream().filter(each -> each.node.id().equals(node.id())).forEach(each -> each.left = 0);
+    ready.stream()
+        .filter(each -> each.probed.node().id().equals(node.id()))
+        .forEach(each -> each.left = 0);
   }
 
   /** A probed node with subscribers. */
   private static final class Ready {
-    private final Peer node;
-    private final long bootId;
-    private final int subscribers;
+    private final ProbeResponse probed;
     private final long distance;
     private int left;
     private int inFlight;
 
-    private Ready(ProbeResponse onProbed, long distance) {
-      this.node = onProbed.node();
-      this.bootId = onProbed.bootId();
-      this.subscribers = onProbed.subscribers();
-      this.left = onProbed.subscribers();
-      this.inFlight = Math.max(0, onProbed.inFlight());
+    private Ready(ProbeResponse probed, long distance) {
+      this.probed = probed;
       this.distance = distance;
+      this.left = probed.subscribers();
+      this.inFlight = probed.inFlight();
     }
 
     private int load() {
-      return inFlight / subscribers;
+      return inFlight / probed.subscribers();
     }
 
     private void take() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * A ring buffer of a topic's latest messages, from which nodes and subscribers catch up. It is
@@ -180,16 +181,12 @@ public final class RecentMessages {
     // Amortizes the full check to constant time.
     if (++checks > size) {
       checks = 0;
-      count();
+      long sum =
+          LongStream.rangeClosed(base + 1, base + size)
+              .map(each -> payloads[indexOf(each)].length)
+              .sum();
+      Invariant.holds(
+          bytes == sum, "the bytes of a topic's recent messages are miscounted", bytes, sum);
     }
-  }
-
-  private void count() {
-    long sum = 0;
-    for (long sequence = base + 1; sequence <= base + size; sequence++) {
-      sum += payloads[indexOf(sequence)].length;
-    }
-    Invariant.holds(
-        bytes == sum, "the bytes of a topic's recent messages are miscounted", bytes, sum);
   }
 }

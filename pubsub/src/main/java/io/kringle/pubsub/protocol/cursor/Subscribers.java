@@ -167,7 +167,7 @@ public final class Subscribers {
     private void giveUp() {
       Consumer<Result<Subscription>> done = waiting;
       if (done != null) {
-        end(() -> {});
+        cancel(() -> {});
         String reason = "timed out connecting to the leader of topic " + source.topic();
         done.accept(Result.failed(Failure.Kind.TIMEOUT, reason));
       }
@@ -234,7 +234,7 @@ public final class Subscribers {
 
     private void cutOff(Failure reason) {
       Consumer<Result<Subscription>> done = waiting;
-      end(() -> {});
+      cancel(() -> {});
       context.later(
           done == null ? () -> notifyEnded(reason) : () -> done.accept(Result.failed(reason)));
     }
@@ -247,7 +247,8 @@ public final class Subscribers {
       }
     }
 
-    private void end(Runnable ended) {
+    @Override
+    public void cancel(Runnable ended) {
       if (durable == null || cancelled) {
         context.later(ended);
       } else {
@@ -267,11 +268,6 @@ public final class Subscribers {
     @Override
     public long settled() {
       return cursor.doneUpTo();
-    }
-
-    @Override
-    public void cancel(Runnable ended) {
-      end(ended);
     }
   }
 }

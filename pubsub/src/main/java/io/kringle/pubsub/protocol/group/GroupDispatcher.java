@@ -216,7 +216,7 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private void apply(MemberReport report, Member member) {
     for (long sequence : stillValid(report.done(), report)) {
-      member.inFlight().remove(sequence);
+      member.inFlight.remove(sequence);
       if (progress.done(sequence)) {
         pending.remove(sequence);
       }
@@ -231,10 +231,10 @@ public final class GroupDispatcher implements RelaySubscriber {
     stillValid(report.inFlight(), report)
         .forEach(sequence -> pending.claim(sequence, member, context.world().now()));
     stillValid(report.delayed(), report)
-        .forEach(sequence -> member.inFlight().replace(sequence, context.world().now()));
+        .forEach(sequence -> member.inFlight.replace(sequence, context.world().now()));
     if (report.leaving()) {
       members.remove(member);
-      List.copyOf(member.inFlight().keySet()).forEach(sequence -> pending.revoke(sequence, member));
+      List.copyOf(member.inFlight.keySet()).forEach(sequence -> pending.revoke(sequence, member));
     }
   }
 
@@ -277,7 +277,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   /** Removes a lost member. Its messages count as failed, because one may have been the cause. */
   private void remove(Member member) {
     members.remove(member);
-    List.copyOf(member.inFlight().keySet()).forEach(sequence -> failed(member, sequence));
+    List.copyOf(member.inFlight.keySet()).forEach(sequence -> failed(member, sequence));
   }
 
   /** Delivers messages in the order of the topic, while members have capacity. */
@@ -313,7 +313,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       return;
     }
     NumberedMessage numbered = new NumberedMessage(message.sequence, message.payload.get());
-    if (message.failures >= member.attempts()) {
+    if (message.failures >= member.attempts) {
       message.isBusy = true;
       deadLetters
           .add(numbered, epochs)
@@ -322,7 +322,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
     message.holder = member;
     member.unconfirmed.add(message.sequence);
-    member.inFlight().put(message.sequence, context.world().now());
+    member.inFlight.put(message.sequence, context.world().now());
     context
         .routing()
         .ask(
@@ -377,7 +377,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   private void delivered(long sequence, Member member, Result<Message> response) {
     boolean isHeld = response instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
     member.unconfirmed.remove(sequence);
-    if (!isHeld && !hasEnded && member.inFlight().containsKey(sequence)) {
+    if (!isHeld && !hasEnded && member.inFlight.containsKey(sequence)) {
       pending.revoke(sequence, member);
       if (response.hasFailed(Failure.Kind.REFUSED)) {
         // The member is gone, so the messages on their way to it have not failed either.

@@ -6,7 +6,6 @@ import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,14 +96,11 @@ final class GroupMembers {
 
   /** Returns the members that are dead or have been silent for longer than the lease. */
   List<Member> silent(Duration lease) {
-    List<Member> silent = new ArrayList<>();
-    for (Member member : members.values()) {
-      boolean isLate = context.world().now() - member.lastSeen > lease.toNanos();
-      if (isLate || context.ring().isFailed(member.node().id())) {
-        silent.add(member);
-      }
-    }
-    return silent;
+    long limit = context.world().now() - lease.toNanos();
+    return members.values().stream()
+        .filter(
+            member -> member.lastSeen - limit < 0 || context.ring().isFailed(member.node().id()))
+        .toList();
   }
 
   void overdue(BiConsumer<Member, Long> action) {
@@ -122,7 +118,7 @@ final class GroupMembers {
     private final Key key;
 
     /** The delivery times of the messages in flight. */
-    private final TreeMap<Long, Long> inFlight = new TreeMap<>();
+    final Map<Long, Long> inFlight = new TreeMap<>();
 
     /** The messages whose deliveries the member has not answered yet. */
     final Set<Long> unconfirmed = new TreeSet<>();
@@ -130,7 +126,7 @@ final class GroupMembers {
     private @Nullable Peer node;
     private int concurrency;
     private long ackTimeoutNanos;
-    private int attempts;
+    int attempts;
     private long pauseMillis;
     private long lastSeen;
     private long serial;
@@ -147,19 +143,11 @@ final class GroupMembers {
       return key.number();
     }
 
-    int attempts() {
-      return attempts;
-    }
-
     /** Returns the mean retry delay after this many failures, in milliseconds. */
     long pauseMillis(int failures) {
       int doublings =
           Math.min(failures - 1, Integer.numberOfTrailingZeros(GroupOptions.MAX_BACKOFF));
       return pauseMillis << Math.max(0, doublings);
-    }
-
-    Map<Long, Long> inFlight() {
-      return inFlight;
     }
   }
 }

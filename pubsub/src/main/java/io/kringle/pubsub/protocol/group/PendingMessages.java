@@ -116,7 +116,7 @@ final class PendingMessages {
     Pending message = messages.remove(sequence);
     if (message != null) {
       if (message.holder != null) {
-        message.holder.inFlight().remove(sequence);
+        message.holder.inFlight.remove(sequence);
       }
       asideBytes -= message.asideBytes;
       dropPayload(message);
@@ -133,7 +133,7 @@ final class PendingMessages {
     boolean isFree = message == null || message.holder == null && message.lastHolder == null;
     boolean isOpen = progress.isInWindow(sequence) && !progress.isDone(sequence);
     if (isFree && isOpen && members.holderOf(sequence) == null) {
-      member.inFlight().put(sequence, now);
+      member.inFlight.put(sequence, now);
       if (message != null) {
         message.holder = member;
       }
@@ -142,7 +142,7 @@ final class PendingMessages {
 
   /** Takes a message back from a member. Returns empty if the member did not hold it. */
   Optional<Pending> revoke(long sequence, Member member) {
-    Pending message = member.inFlight().remove(sequence) == null ? null : messages.get(sequence);
+    Pending message = member.inFlight.remove(sequence) == null ? null : messages.get(sequence);
     if (message != null) {
       message.holder = null;
       message.lastHolder = member;
@@ -174,7 +174,7 @@ final class PendingMessages {
     for (Pending message : messages.values()) {
       long sequence = message.sequence;
       Invariant.holds(!progress.isDone(sequence), "a pending message is acknowledged", sequence);
-      boolean isHeld = message.holder == null || message.holder.inFlight().containsKey(sequence);
+      boolean isHeld = message.holder == null || message.holder.inFlight.containsKey(sequence);
       Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
     }
   }

@@ -163,7 +163,7 @@ final class TopicFlow {
 
   /** Delivers an accepted message locally, and queues it for the children. */
   void taken(NumberedMessage message) {
-    usedAt = context.world().now();
+    used();
     down.add(message);
     subscribers.deliver(message);
   }

@@ -116,10 +116,8 @@ public final class TopicNode {
       if (!isRoot) {
         loader.add(this);
       }
-    } else if (isRoot) {
+    } else if (isRoot || !up.isConnected() && !up.isJoining()) {
       isRoot = false;
-      seekParent(false);
-    } else if (!up.isConnected() && !up.isJoining()) {
       seekParent(false);
     }
   }
@@ -146,7 +144,8 @@ public final class TopicNode {
       return remaining.isPresent();
     }
     if (isRoot) {
-      nowConnected();
+      confirm();
+      children.peers().forEach(this::beatTo);
     }
     return false;
   }
@@ -179,11 +178,6 @@ public final class TopicNode {
     if (isUnneeded() && !isRoot) {
       up.leave();
     }
-  }
-
-  private void nowConnected() {
-    confirm();
-    children.peers().forEach(this::beatTo);
   }
 
   /** Confirms waiting subscribers, which start after the latest known message. */
@@ -288,17 +282,13 @@ public final class TopicNode {
     if (children.contains(peer.id())) {
       flow.used();
     }
-    if (up.isParent(peer)) {
-      seekParent(false);
-    }
+    notParent(peer);
     leaveIfUnneeded();
   }
 
   void departed(Peer peer) {
     children.remove(peer.id());
-    if (up.isParent(peer)) {
-      seekParent(false);
-    }
+    notParent(peer);
     leaveIfUnneeded();
   }
 
@@ -355,15 +345,18 @@ public final class TopicNode {
 
   /** Describes this node's subscribers and children to an anycast. */
   public ProbeResponse probe(long bootId) {
-    int active = 0;
-    int inFlight = 0;
-    for (Subscribers.Local local : subscribers.active()) {
-      active++;
-      inFlight += local.inFlight();
-    }
+    List<Subscribers.Local> active = subscribers.active();
+    int inFlight = active.stream().mapToInt(Subscribers.Local::inFlight).sum();
     long rootMillis = context.ledgers().ledFor(key).toMillis();
     return new ProbeResponse(
-        name, context.self(), bootId, active, inFlight, turn++, rootMillis, children.branches());
+        name,
+        context.self(),
+        bootId,
+        active.size(),
+        inFlight,
+        turn++,
+        rootMillis,
+        children.branches());
   }
 
   void checkInvariants() {
