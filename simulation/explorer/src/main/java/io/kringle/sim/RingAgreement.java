@@ -45,13 +45,8 @@ public final class RingAgreement {
     return right
         ? Optional.empty()
         : Optional.of(
-            view.self()
-                + " has the ring neighbours "
-                + view.leafSet()
-                + " instead of "
-                + counterClockwise
-                + " and "
-                + clockwise);
+            "%s has the ring neighbours %s instead of %s and %s"
+                .formatted(view.self(), view.leafSet(), counterClockwise, clockwise));
   }
 
   private static Optional<String> checkArc(List<RingView> sorted, int at) {
@@ -62,14 +57,8 @@ public final class RingAgreement {
     return arc.to().equals(following.from())
         ? Optional.empty()
         : Optional.of(
-            "the key ranges of the neighbours "
-                + view.self()
-                + " and "
-                + next.self()
-                + " do not meet: one ends at "
-                + arc.to()
-                + " and the other begins at "
-                + following.from());
+            "the key ranges of the neighbours %s and %s do not meet: one ends at %s and the other begins at %s"
+                .formatted(view.self(), next.self(), arc.to(), following.from()));
   }
 
   /** Returns the neighbours in one direction, nearest first. */

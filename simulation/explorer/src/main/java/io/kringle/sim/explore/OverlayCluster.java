@@ -37,7 +37,6 @@ final class OverlayCluster implements Cluster<OverlayProcess> {
     newProcess().create(context.random().id());
   }
 
-  /** Starts a new process, unless the maximum is reached. */
   @Override
   public void grow() {
     if (processes.size() < max) {
@@ -61,7 +60,6 @@ final class OverlayCluster implements Cluster<OverlayProcess> {
     return added;
   }
 
-  /** Returns the processes of all members ever created. */
   @Override
   public List<OverlayProcess> members() {
     return List.copyOf(processes);
@@ -72,7 +70,6 @@ final class OverlayCluster implements Cluster<OverlayProcess> {
     return processes.stream().mapToInt(OverlayProcess::failedJoins).sum();
   }
 
-  /** Returns whether the process is a seed of the others. */
   @Override
   public boolean isFounder(OverlayProcess process) {
     return process.number() < founders;

@@ -165,7 +165,6 @@ final class OverlayProcess implements Machine {
     instance = Optional.empty();
   }
 
-  /** Kills the process, which resets its connections. */
   @Override
   public void kill() {
     if (isUp()) {
@@ -174,7 +173,6 @@ final class OverlayProcess implements Machine {
     isTrying = false;
   }
 
-  /** Stops the process as a power cut does, without notice to its peers. */
   @Override
   public void vanish() {
     if (isUp()) {
@@ -184,12 +182,6 @@ final class OverlayProcess implements Machine {
     isTrying = false;
   }
 
-  /**
-   * Erases the disk of a stopped process.
-   *
-   * @param keepsId whether the node returns with its configured id, or with a new id at the same
-   *     address
-   */
   @Override
   public void loseDisk(boolean keepsId) {
 
@@ -199,7 +191,6 @@ final class OverlayProcess implements Machine {
     remembered = new RememberedPeers();
   }
 
-  /** Pauses the process, as a long garbage collection does. */
   @Override
   public void pause(Duration duration) {
     if (isUp()) {
@@ -208,7 +199,6 @@ final class OverlayProcess implements Machine {
     }
   }
 
-  /** Stops the process gracefully. */
   @Override
   public void stop() {
     isTrying = false;
@@ -264,13 +254,11 @@ final class OverlayProcess implements Machine {
     return node().filter(node::equals).isPresent();
   }
 
-  /** Returns whether the process is running and not paused. */
   @Override
   public boolean isAwake() {
     return isUp() && context.now() > awakeFrom;
   }
 
-  /** Returns whether the node is in the ring. */
   @Override
   public boolean isActive() {
     return node().filter(node -> node.ring().isActive()).isPresent();
@@ -280,7 +268,6 @@ final class OverlayProcess implements Machine {
     return ringOnDisk.isPresent();
   }
 
-  /** Returns the current or latest identity of the node. */
   @Override
   public Peer self() {
     return self;

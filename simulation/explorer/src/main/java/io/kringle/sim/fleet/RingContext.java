@@ -249,7 +249,7 @@ public final class RingContext extends RunContext {
 
   /** Blocks for a time. */
   public void sleep(Duration time) {
-    var unused = runUntil(() -> false, time);
+    runUntil(() -> false, time);
   }
 
   /** Blocks until a cheap condition holds or the limit has passed, and returns whether it holds. */

@@ -32,8 +32,8 @@ record ClockJump(RingContext context, Fleet fleet, OperatorTerminal terminal, Op
     operator.awaitCalm();
     operator.awaitStatus();
     Schedule everyMinute = Schedule.cron("* * * * *", "UTC").overlapping();
-    var unusedPut =
-        terminal.insist("a schedule", node -> queue(node).schedules().put(NAME, everyMinute, ""));
+
+    terminal.insist("a schedule", node -> queue(node).schedules().put(NAME, everyMinute, ""));
     SeededRandom random = context.random();
     Duration jump = random.pick(JUMPS);
     List<SimulatedMachine> victims =
@@ -52,9 +52,9 @@ record ClockJump(RingContext context, Fleet fleet, OperatorTerminal terminal, Op
     fleet.members().stream()
         .filter(this::reportsSkew)
         .forEach(machine -> context.fail(machine + " reports a clock that is right"));
-    var unusedRemoval =
-        terminal.insist("its removal", node -> queue(node).schedules().remove(NAME));
-    var unusedPurge = terminal.insist("the removal of its tasks", node -> queue(node).purge());
+
+    terminal.insist("its removal", node -> queue(node).schedules().remove(NAME));
+    terminal.insist("the removal of its tasks", node -> queue(node).purge());
   }
 
   private void checkNoticed(SimulatedMachine victim) {

@@ -104,8 +104,7 @@ record DiskAccidents(
 
   private void within(String what, BooleanSupplier condition) {
     long begun = context.now();
-    var unused =
-        terminal.retry(what, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+    terminal.retry(what, () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
     if (context.now() - begun > DEADLINE.toNanos()) {
       context.fail("waited more than %d s for %s".formatted(DEADLINE.toSeconds(), what));
     }

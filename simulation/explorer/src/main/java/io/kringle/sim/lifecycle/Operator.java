@@ -45,17 +45,13 @@ final class Operator {
   int replicas = REPLICAS;
 
   Operator(
-      RingContext context,
-      Fleet fleet,
-      OperatorTerminal terminal,
-      Traffic traffic,
-      UnplannedFaults faults) {
+      RingContext context, OperatorTerminal terminal, Traffic traffic, UnplannedFaults faults) {
     this.context = context;
-    this.fleet = fleet;
     this.terminal = terminal;
     this.traffic = traffic;
     this.faults = faults;
     random = context.random();
+    fleet = context.fleet();
   }
 
   /** Completes a new ring, which may already have its founder, and starts its clients. */
@@ -81,13 +77,12 @@ final class Operator {
 
   /** Waits until {@code status} says ok, and returns at that very moment. */
   void awaitStatus() {
-    var unused =
-        terminal.retry(
-            "status to say ok",
-            () ->
-                terminal
-                    .askAny(node -> node.members().list())
-                    .flatMap(members -> ifOk(members.health())));
+    terminal.retry(
+        "status to say ok",
+        () ->
+            terminal
+                .askAny(node -> node.members().list())
+                .flatMap(members -> ifOk(members.health())));
     terminal.note("status says ok");
     traffic.drivers().forEach(Driver::statusIsOk);
   }
@@ -99,17 +94,16 @@ final class Operator {
   }
 
   void awaitReady(SimulatedMachine machine) {
-    var unused =
-        terminal.retry(
-            machine + " to be ready",
-            () ->
-                terminal
-                    .ask(machine, Kringle::health)
-                    .flatMap(
-                        health ->
-                            health.isReady() && machine.hasJoined()
-                                ? Optional.of(health)
-                                : terminal.failed(health.problems().toString())));
+    terminal.retry(
+        machine + " to be ready",
+        () ->
+            terminal
+                .ask(machine, Kringle::health)
+                .flatMap(
+                    health ->
+                        health.isReady() && machine.hasJoined()
+                            ? Optional.of(health)
+                            : terminal.failed(health.problems().toString())));
     terminal.note(machine + " is ready");
     fleet.count(machine, true);
   }
@@ -193,12 +187,9 @@ final class Operator {
     boolean isForced = fleet.members().size() <= REPLICAS;
     terminal.note("leave " + (isForced ? "--force " : "") + machine);
     fleet.count(machine, false);
-    var unused =
-        terminal.retry(
-            machine + " to leave",
-            () ->
-                terminal.ask(
-                    machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true)));
+    terminal.retry(
+        machine + " to leave",
+        () -> terminal.ask(machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true)));
     machine.disable();
     terminal.note(machine + " has left");
   }

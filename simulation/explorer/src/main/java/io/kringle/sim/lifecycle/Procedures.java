@@ -65,7 +65,7 @@ public final class Procedures {
     fleet = context.fleet();
     terminal = new OperatorTerminal(context, fleet);
     faults = new UnplannedFaults(context, fleet, config.faults());
-    operator = new Operator(context, fleet, terminal, traffic, faults);
+    operator = new Operator(context, terminal, traffic, faults);
   }
 
   /** Returns the procedures so far and the latest steps, one per line. */
@@ -125,7 +125,7 @@ public final class Procedures {
           case REPLACE_WITHOUT_EXTRA_NODE -> nodes::replaceWithoutExtraNode;
           case SCALE -> nodes::scale;
           case LEAVE_AND_RETURN -> nodes::leaveAndReturn;
-          case REBALANCE -> new Rebalancing(context, fleet, terminal, operator, faults)::run;
+          case REBALANCE -> new Rebalancing(context, terminal, operator, faults)::run;
           case CLOCK_JUMP -> new ClockJump(context, fleet, terminal, operator)::run;
           case RESTORE -> backups::restore;
           case CHANGE_REPLICAS -> new ReplicaChange(context, fleet, terminal, operator)::run;

@@ -33,27 +33,22 @@ final class Rebalancing implements RebalanceEndpoint {
   private String lastProgress = "";
 
   Rebalancing(
-      RingContext context,
-      Fleet fleet,
-      OperatorTerminal terminal,
-      Operator operator,
-      UnplannedFaults faults) {
+      RingContext context, OperatorTerminal terminal, Operator operator, UnplannedFaults faults) {
     this.context = context;
-    this.fleet = fleet;
     this.terminal = terminal;
     this.operator = operator;
     this.faults = faults;
+    fleet = context.fleet();
   }
 
   /** Repeats the command while it reports a problem, such as an interrupted move. */
   void run() {
-    var unused =
-        terminal.retry(
-            "the ring to be balanced",
-            () -> {
-              List<String> problems = new Rebalancer(this, Operator.TIMEOUT).apply().problems();
-              return problems.isEmpty() ? Optional.of(true) : terminal.failed(problems.toString());
-            });
+    terminal.retry(
+        "the ring to be balanced",
+        () -> {
+          List<String> problems = new Rebalancer(this, Operator.TIMEOUT).apply().problems();
+          return problems.isEmpty() ? Optional.of(true) : terminal.failed(problems.toString());
+        });
     fleet.members().forEach(operator::awaitReady);
     operator.awaitOk();
   }

@@ -54,8 +54,6 @@ record ReplicaChange(
   }
 
   private void await(String what, Predicate<MemberList> condition) {
-    var unused =
-        terminal.retry(
-            what, () -> terminal.askAny(node -> node.members().list()).filter(condition));
+    terminal.retry(what, () -> terminal.askAny(node -> node.members().list()).filter(condition));
   }
 }

@@ -80,14 +80,10 @@ final class ChurnScheduleParser {
         seconds >= 0 && seconds * NANOS <= duration.toNanos(),
         where
             + ": the time of a join or leave must be between 0 and "
-            + seconds(duration)
+            + duration.toNanos() / NANOS
             + " seconds (the duration of the lookups), was "
             + text);
     return Duration.ofNanos((long) (seconds * NANOS));
-  }
-
-  private static String seconds(Duration duration) {
-    return String.valueOf(duration.toNanos() / NANOS);
   }
 
   /** Only absent nodes join, only present nodes leave, and at least one is always there. */

@@ -7,27 +7,22 @@ import java.util.random.RandomGenerator;
 /** The probability distributions for how long a simulated node stays in the ring. */
 public enum NodeLifetimes {
   /** The memoryless distribution. */
-  EXPONENTIAL {
-    @Override
-    double inMeans(double uniform) {
-      return -StrictMath.log(1 - uniform);
-    }
-  },
+  EXPONENTIAL,
 
   /**
    * The Pareto distribution with shape 2 and a minimum of half the mean. Most sessions are short
    * and some are very long, as measured in file-sharing networks. The sessions of the initial nodes
    * start with the lookups.
    */
-  PARETO {
-    @Override
-    double inMeans(double uniform) {
-      return 0.5 / StrictMath.sqrt(1 - uniform);
-    }
-  };
+  PARETO;
 
   /** Returns the quantile for a probability below 1, in multiples of the mean. */
-  abstract double inMeans(double uniform);
+  double inMeans(double uniform) {
+    return switch (this) {
+      case EXPONENTIAL -> -StrictMath.log(1 - uniform);
+      case PARETO -> 0.5 / StrictMath.sqrt(1 - uniform);
+    };
+  }
 
   /** Returns the name on the command line. */
   @Override

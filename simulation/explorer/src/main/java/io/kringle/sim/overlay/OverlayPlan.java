@@ -40,20 +40,16 @@ public record OverlayPlan(
       throw new IllegalArgumentException(
           "--loss must be between 0 and " + MAX_LOSS + ", was " + loss);
     }
-    session.ifPresent(OverlayPlan::checkSession);
+    if (session.isPresent() && session.get().compareTo(MIN_SESSION) < 0) {
+      throw new IllegalArgumentException(
+          "--session must be at least 1s, was " + DurationText.of(session.get()));
+    }
     if (session.isPresent() && churn.isPresent()) {
       throw new IllegalArgumentException("--session and --churn cannot be combined");
     }
     if (session.isEmpty() && sessions != NodeLifetimes.EXPONENTIAL) {
       throw new IllegalArgumentException(
           "--sessions (the distribution of node lifetimes) requires --session (their mean)");
-    }
-  }
-
-  private static void checkSession(Duration session) {
-    if (session.compareTo(MIN_SESSION) < 0) {
-      throw new IllegalArgumentException(
-          "--session must be at least 1s, was " + DurationText.of(session));
     }
   }
 }

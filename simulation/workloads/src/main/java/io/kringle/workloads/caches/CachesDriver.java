@@ -188,7 +188,7 @@ public final class CachesDriver implements Driver {
           }
         };
     Duration time = context.random().between(MIN_LOAD_TIME, MAX_TIME);
-    var unused = handle.node().kringle().clock().after(time, end);
+    handle.node().after(time, end);
     return load;
   }
 

@@ -90,7 +90,7 @@ final class LoaderChecker {
     }
     CompletableFuture<String> load = new CompletableFuture<>();
     stampede.loads().add(load);
-    var unused = node.kringle().clock().after(LOAD_TIME, () -> load.complete(key));
+    node.after(LOAD_TIME, () -> load.complete(key));
     return load;
   }
 

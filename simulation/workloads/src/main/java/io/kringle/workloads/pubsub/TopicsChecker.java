@@ -2,8 +2,8 @@ package io.kringle.workloads.pubsub;
 
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,15 +80,13 @@ final class TopicsChecker {
   private final RunContext context;
   private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
-  private final List<Publication> publications = new ArrayList<>();
-  private final Map<String, Publication> byText = new HashMap<>();
+  private final Map<String, Publication> publications = new LinkedHashMap<>();
   private final Map<String, Long> acknowledgedNanos = new HashMap<>();
 
   /** By text, the number of publish attempts that did not definitely fail. */
   private final Map<String, Integer> mayBePublished = new HashMap<>();
 
-  private final List<Offered> offers = new ArrayList<>();
-  private final Map<String, Offered> offersByText = new HashMap<>();
+  private final Map<String, Offered> offers = new LinkedHashMap<>();
 
   TopicsChecker(RunContext context) {
     this.context = context;
@@ -104,8 +102,7 @@ final class TopicsChecker {
   Publication publish(String topic) {
     Publication publication =
         new Publication(topic, "message %d".formatted(publications.size()), context.now());
-    publications.add(publication);
-    byText.put(publication.text(), publication);
+    publications.put(publication.text(), publication);
     mayBePublished.put(publication.text(), 0);
     return publication;
   }
@@ -156,7 +153,7 @@ final class TopicsChecker {
           "topic %s stored the message '%s' twice, with the sequence numbers %d and %d"
               .formatted(topic, text, other, number));
     }
-    if (!byText.containsKey(text)) {
+    if (!publications.containsKey(text)) {
       context.fail(
           "topic %s has the message '%s', which was never published".formatted(topic, text));
     }
@@ -165,7 +162,7 @@ final class TopicsChecker {
   void delivered(String topic, long number, String text, long confirmedAt) {
     context.count(DELIVERED);
     seen(topic, number, text);
-    Publication publication = byText.get(text);
+    Publication publication = publications.get(text);
     if (publication != null && publication.at() >= confirmedAt) {
       context.measured().latency(DELIVERY, context.now() - publication.at());
     }
@@ -201,7 +198,7 @@ final class TopicsChecker {
    */
   void checkBegin(String topic, long first, long confirmedAt, String subscriber) {
     long early =
-        publications.stream()
+        publications.values().stream()
             .filter(each -> each.topic().equals(topic) && each.at() > confirmedAt)
             .filter(each -> numbers.getOrDefault(each.text(), first) < first)
             .count();
@@ -229,7 +226,7 @@ final class TopicsChecker {
   long unseen(String topic, long since, Set<String> seen) {
     return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
         .filter(each -> !seen.contains(each.getValue()))
-        .map(each -> byText.get(each.getValue()))
+        .map(each -> publications.get(each.getValue()))
         .filter(publication -> publication != null && publication.at() > since)
         .count();
   }
@@ -254,14 +251,13 @@ final class TopicsChecker {
 
   Offered offer(int acceptors, boolean idempotent) {
     Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
-    offers.add(offered);
     context.count(ANYCASTS);
-    offersByText.put(offered.text, offered);
+    offers.put(offered.text, offered);
     return offered;
   }
 
   void handled(String text) {
-    Offered offered = offersByText.get(text);
+    Offered offered = offers.get(text);
     if (offered == null) {
       context.fail("a subscriber received the anycast '" + text + "', which was never sent");
     } else {
@@ -280,7 +276,7 @@ final class TopicsChecker {
 
   /** Checks the anycasts and the publishes against the responses that their senders got. */
   void checkOutcomes() {
-    for (Offered each : offers) {
+    for (Offered each : offers.values()) {
       if (!each.idempotent && each.handled > each.acceptors) {
         context.fail(
             "the anycast '%s' was handled %d times, more often than its sender allowed"
@@ -292,7 +288,7 @@ final class TopicsChecker {
                 .formatted(each.text));
       }
     }
-    for (Publication each : publications) {
+    for (Publication each : publications.values()) {
       if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
         context.fail(
             "the message '%s' was published, although its publisher was told that it had not been"

@@ -13,8 +13,13 @@ import io.kringle.workloads.pubsub.TopicsChecker.Publication;
 import java.time.Duration;
 import java.util.List;
 
-/** Simulates clients that publish and anycast messages from random nodes at random times. */
-final class TopicsPublisher {
+/**
+ * Simulates clients that publish and anycast messages from random nodes at random times.
+ *
+ * @param isDense whether bursts are frequent, and go to several topics
+ */
+record TopicsPublisher(
+    RingContext context, List<String> topics, TopicsChecker checker, boolean isDense) {
   private static final double OFFERS = 0.2;
   private static final double IS_IDEMPOTENT = 0.2;
   private static final double TO_SEVERAL = 0.2;
@@ -31,23 +36,6 @@ final class TopicsPublisher {
   private static final int MAX_ACCEPTORS = 3;
   private static final List<Duration> TIMEOUT =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(20));
-
-  private final RingContext context;
-  private final List<String> topics;
-  private final TopicsChecker checker;
-
-  /** Whether bursts are frequent, and go to several topics. */
-  private final boolean isDense;
-
-  TopicsPublisher(
-      RingContext context, List<String> topics, TopicsChecker checker, boolean isDense) {
-
-    this.isDense = isDense;
-    this.context = context;
-
-    this.topics = topics;
-    this.checker = checker;
-  }
 
   void act(Application at) {
     String topic = context.random().pick(topics);

@@ -216,10 +216,7 @@ public final class SagasDriver implements Driver {
         .findFirst()
         .map(
             id ->
-                open.size()
-                    + " sagas have no outcome, such as "
-                    + id
-                    + ": "
-                    + checker.progress(id));
+                "%s sagas have no outcome, such as %s: %s"
+                    .formatted(open.size(), id, checker.progress(id)));
   }
 }

@@ -14,19 +14,17 @@ final class CostBreakdown {
 
   private static final int MAX_CAUSES_OF_BUSIEST = 8;
 
-  private final Map<Id, Map<String, long[]>> nodes = new LinkedHashMap<>();
+  private final Map<Id, Map<String, Long>> nodes = new LinkedHashMap<>();
 
   void add(Id node, String cause, long amount) {
-    nodes.computeIfAbsent(node, first -> new HashMap<>())
-            .computeIfAbsent(cause, first -> new long[1])[0] +=
-        amount;
+    nodes.computeIfAbsent(node, first -> new HashMap<>()).merge(cause, amount, Long::sum);
   }
 
-  private static long total(Map<String, long[]> causes) {
-    return causes.values().stream().mapToLong(amount -> amount[0]).sum();
+  private static long total(Map<String, Long> causes) {
+    return causes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  private Map<String, long[]> busiest() {
+  private Map<String, Long> busiest() {
     return nodes.values().stream()
         .max(Comparator.comparingLong(CostBreakdown::total))
         .orElseGet(HashMap::new);
@@ -44,14 +42,10 @@ final class CostBreakdown {
 
   /** Returns the largest causes on the mean node, each divided by {@code divisor}. */
   Report causesOfMean(int size, double divisor) {
-    Map<String, long[]> sums = new HashMap<>();
-    nodes
-        .values()
-        .forEach(
-            causes ->
-                causes.forEach(
-                    (cause, amount) ->
-                        sums.computeIfAbsent(cause, first -> new long[1])[0] += amount[0]));
+    Map<String, Long> sums = new HashMap<>();
+    for (Map<String, Long> causes : nodes.values()) {
+      causes.forEach((cause, amount) -> sums.merge(cause, amount, Long::sum));
+    }
     return largest(sums, MAX_CAUSES, size * divisor);
   }
 
@@ -60,14 +54,14 @@ final class CostBreakdown {
     return largest(busiest(), MAX_CAUSES_OF_BUSIEST, divisor);
   }
 
-  private static Report largest(Map<String, long[]> causes, int count, double divisor) {
+  private static Report largest(Map<String, Long> causes, int count, double divisor) {
     Report report = new Report();
     causes.entrySet().stream()
         .sorted(
-            Comparator.<Map.Entry<String, long[]>>comparingLong(cause -> -cause.getValue()[0])
+            Comparator.<Map.Entry<String, Long>>comparingLong(cause -> -cause.getValue())
                 .thenComparing(Map.Entry::getKey))
         .limit(count)
-        .forEach(cause -> report.add(cause.getKey(), cause.getValue()[0] / divisor));
+        .forEach(cause -> report.add(cause.getKey(), cause.getValue() / divisor));
     return report;
   }
 }

@@ -116,7 +116,7 @@ public final class ScaleSimulation {
         () -> {
           context.sleep(Outcomes.REPAIR_TIME);
           drivers.audit();
-          var unused = context.runUntil(() -> !fleet.outcomes.hasOpenCalls(), MAX_CALL);
+          context.runUntil(() -> !fleet.outcomes.hasOpenCalls(), MAX_CALL);
           fleet.outcomes.close();
           drivers.drivers().forEach(Driver::checkHistory);
           context.fleet().close();

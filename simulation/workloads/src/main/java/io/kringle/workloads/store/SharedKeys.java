@@ -115,7 +115,7 @@ final class SharedKeys {
     context.complete(
         node -> {
           Request request = call.apply(node);
-          var unused = context.runUntil(() -> !request.isOpen(), RingContext.MAX_HEALING);
+          context.runUntil(() -> !request.isOpen(), RingContext.MAX_HEALING);
           return request.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
         });
   }

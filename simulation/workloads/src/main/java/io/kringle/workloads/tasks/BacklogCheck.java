@@ -140,7 +140,7 @@ final class BacklogCheck {
     }
 
     void await(int count) {
-      var unused = context.runUntil(() -> started.size() >= count, TIMEOUT);
+      context.runUntil(() -> started.size() >= count, TIMEOUT);
     }
 
     private CompletionStage<Optional<?>> perform(String body, TaskContext task) {

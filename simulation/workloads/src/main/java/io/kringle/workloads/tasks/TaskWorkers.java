@@ -2,7 +2,6 @@ package io.kringle.workloads.tasks;
 
 import io.kringle.TaskContext;
 import io.kringle.UnfinishedException;
-import io.kringle.sim.SeededRandom;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
@@ -15,7 +14,11 @@ import java.util.function.BooleanSupplier;
  * Runs the tasks of a simulated queue on every node. Until the faults end, some attempts fail, hang
  * or are returned.
  */
-final class TaskWorkers {
+record TaskWorkers(
+    RingContext context,
+    TaskChecker checker,
+    ScheduleChecker schedules,
+    IdempotencyChecker effects) {
   /** Tasks with this timeout run for longer, and send heartbeats. */
   static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
@@ -28,24 +31,6 @@ final class TaskWorkers {
   private static final double IS_FORGOTTEN = 0.02;
   private static final Duration SOONEST = Duration.ofMillis(1);
 
-  private final RingContext context;
-  private final SeededRandom random;
-  private final TaskChecker checker;
-  private final ScheduleChecker schedules;
-  private final IdempotencyChecker effects;
-
-  TaskWorkers(
-      RingContext context,
-      TaskChecker checker,
-      ScheduleChecker schedules,
-      IdempotencyChecker effects) {
-    this.context = context;
-    this.random = context.random();
-    this.checker = checker;
-    this.schedules = schedules;
-    this.effects = effects;
-  }
-
   void start(Application node, String queue) {
     var unused =
         node.kringle()
@@ -53,7 +38,7 @@ final class TaskWorkers {
             .queue(queue, String.class)
             .workAsync(
                 (body, task) -> perform(node, TaskRun.of(body, task), task),
-                random.between(1, MAX_CONCURRENCY));
+                context.random().between(1, MAX_CONCURRENCY));
   }
 
   private CompletionStage<Optional<?>> perform(Application node, TaskRun run, TaskContext task) {
@@ -76,9 +61,9 @@ final class TaskWorkers {
     if (isLong) {
       heartbeat(node, task, () -> worked.isDone() || done.isDone());
     }
-    boolean isForgotten = !context.haveFaultsEnded() && random.chance(IS_FORGOTTEN);
+    boolean isForgotten = !context.haveFaultsEnded() && context.random().chance(IS_FORGOTTEN);
     node.after(
-        random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
+        context.random().between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
         () -> {
           worked.complete(true);
           if (!isForgotten) {
@@ -105,11 +90,11 @@ final class TaskWorkers {
     if (done.isCancelled()) {
       return;
     }
-    if (!context.haveFaultsEnded() && random.chance(IS_RETURNED)) {
+    if (!context.haveFaultsEnded() && context.random().chance(IS_RETURNED)) {
       checker.end(attempt, TaskChecker.Outcome.RETURNED);
       done.completeExceptionally(UnfinishedException.notStarted("not now"));
-    } else if (!context.haveFaultsEnded() && random.chance(FAILS)) {
-      RuntimeException failure = RetryChecker.drawFailure(random);
+    } else if (!context.haveFaultsEnded() && context.random().chance(FAILS)) {
+      RuntimeException failure = RetryChecker.drawFailure(context.random());
       checker.end(attempt, TaskChecker.Outcome.FAILED);
       checker.retries.failed(attempt.run, failure, context.now());
       done.completeExceptionally(failure);

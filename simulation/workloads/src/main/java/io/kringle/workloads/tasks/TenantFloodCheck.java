@@ -69,7 +69,7 @@ final class TenantFloodCheck {
     for (int i = 0; i < TIMERS; i++) {
       add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
     }
-    var unused = context.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
+    context.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
     // A new leader restarts the round.
     if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(context.fleet()))) {
       return Optional.of(
@@ -102,7 +102,7 @@ final class TenantFloodCheck {
           },
           failure -> unanswered--);
     }
-    var unused = context.runUntil(() -> unanswered == 0, TIMEOUT);
+    context.runUntil(() -> unanswered == 0, TIMEOUT);
   }
 
   private void perform(String tenant, TaskContext task) {

@@ -49,7 +49,7 @@ final class DependencyGraph {
     return nodes.computeIfAbsent(transaction.invoked(), any -> new Node(transaction));
   }
 
-  /** Describes a short cycle, if there is any. ClientCall it once. */
+  /** Describes a short cycle, if there is any. Call it once. */
   Optional<String> cycle() {
     Deque<Node> free = new ArrayDeque<>();
     nodes.values().stream().filter(node -> node.predecessors == 0).forEach(free::add);

@@ -167,7 +167,7 @@ public final class TransactionsDriver implements Driver {
         node -> {
           ClientCall call = new ClientCall(context, node);
           start.accept(call);
-          var unused = context.runUntil(() -> !call.isOpen(), RingContext.MAX_HEALING);
+          context.runUntil(() -> !call.isOpen(), RingContext.MAX_HEALING);
           return call.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
         });
   }

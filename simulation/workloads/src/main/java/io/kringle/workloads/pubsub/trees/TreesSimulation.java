@@ -18,6 +18,7 @@ import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -165,10 +166,7 @@ public final class TreesSimulation {
   private List<TreeNode> someNodes() {
     List<TreeNode> nodes = new ArrayList<>(ring.members());
     for (int i = 0; i < plan.subscribers(); i++) {
-      int other = i + random.nextInt(nodes.size() - i);
-      TreeNode chosen = nodes.get(other);
-      nodes.set(other, nodes.get(i));
-      nodes.set(i, chosen);
+      Collections.swap(nodes, i, i + random.nextInt(nodes.size() - i));
     }
     return nodes.subList(0, plan.subscribers());
   }
