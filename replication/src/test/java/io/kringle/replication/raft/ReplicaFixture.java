@@ -15,6 +15,7 @@ import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.replication.protocol.FakeRing;
 import io.kringle.replication.protocol.FakeRouting;
+import io.kringle.replication.records.RecordMachine;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -71,7 +72,13 @@ public final class ReplicaFixture
             ReplicationConfig.DEFAULT,
             disk.open(world),
             this);
-    this.replica = new Replica(node, ARC, startOf(configuration), this, List.of());
+    this.replica =
+        new Replica(
+            node,
+            ARC,
+            startOf(configuration),
+            this,
+            List.of(state -> new RecordMachine(state, List.of())));
     this.applier = new LogApplier(replica, this);
     ring.see(configuration.members(), List.of());
   }

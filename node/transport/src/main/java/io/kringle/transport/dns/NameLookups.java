@@ -23,13 +23,13 @@ import java.util.concurrent.TimeUnit;
  * names. Concurrent lookups of a name are merged, so a name that hangs takes one thread.
  */
 public final class NameLookups {
-  /** The lookups of all nodes in this JVM. The timeout lets the system try a second server. */
-  public static final NameLookups SYSTEM =
-      new NameLookups(SystemNames::lookUp, Duration.ofSeconds(15));
-
   private static final int MAX_THREADS = 16;
   private static final int MAX_QUEUED = 1_024;
   private static final Duration IDLE = Duration.ofSeconds(10);
+
+  /** The lookups of all nodes in this JVM. The timeout lets the system try a second server. */
+  public static final NameLookups SYSTEM =
+      new NameLookups(SystemNames::lookUp, Duration.ofSeconds(15));
 
   private final NameService service;
   private final Duration timeout;

@@ -89,6 +89,7 @@ class HistoryFileTest {
             of(0, delete(new IfVersion(2)), new Written(3), 5_000_000, 6_000_000),
             of(2, new Get(), new Read(3, Optional.empty()), 6_500_000, 7_200_000),
             of(2, new Get(), new Nothing(), 6_500_000, 7_300_000),
+            of(2, new Get(), new Operation.Found("a"), 1_000_000, 1_800_000),
             of(1, new GetStale(), a, 6_500_000, 7_400_000),
             of(1, new Expire("b"), new Unknown(), 7_000_000, 7_000_000),
             new Operation(2, "\u00e6ble", new Get(), nothingEver, 8_000_000, 8_100_000),
