@@ -49,6 +49,7 @@
     <module>node/transport</module>
     <module>routing</module>
     <module>replication</module>
+    <module>node/auth</module>
     <module>node/spi</module>
     <module>node/storage-contract</module>
     <module>node/storage</module>
@@ -62,7 +63,6 @@
     <module>services/sagas</module>
     <module>services/peers</module>
     <module>services/blobs</module>
-    <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>gateways/console</module>
     <module>gateways/grpc-stubs</module>
