@@ -635,7 +635,7 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- The format is google-java-format's: mvn spotless:apply -pl '!bom'. -->
+        <!-- The format is google-java-format's: mvn spotless:apply. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>

@@ -34,10 +34,10 @@ public final class VirtualRing {
   /** The virtual time in which every operation ends. */
   public static final Duration LIMIT = Duration.ofMinutes(5);
 
-  private static final Codec CODEC = new KryoCodec(Schemas.all());
+  private final Codec codec = new KryoCodec(Schemas.all());
 
   private final Simulation simulation =
-      new Simulation(1, message -> CODEC.decode(CODEC.encode(message)));
+      new Simulation(1, message -> codec.decode(codec.encode(message)));
   private final List<Kringle> nodes = new ArrayList<>();
   private final List<VirtualProcess> processes = new ArrayList<>();
   private final NodeConfig config;
@@ -66,7 +66,7 @@ public final class VirtualRing {
   private Kringle start(NodeConfig settings, Peer peer) {
     List<Endpoint> seeds =
         nodes.stream().limit(1).map(node -> Endpoint.parse(node.endpoint())).toList();
-    VirtualProcess process = new VirtualProcess(simulation, CODEC, settings, peer, seeds);
+    VirtualProcess process = new VirtualProcess(simulation, codec, settings, peer, seeds);
     Kringle node = get(new LiveNode(settings, process, PayloadTypes.DEFAULT).begin(any -> {}));
     processes.add(process);
     nodes.add(node);

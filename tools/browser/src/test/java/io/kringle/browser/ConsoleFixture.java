@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs a node that requires tokens, and opens a tab of the system's Chromium for each test. {@code
  * -Dkringle.chromium} may name the browser.
  */
+@ResourceLock("the static node")
 abstract class ConsoleFixture {
   static final Duration PATIENCE = Duration.ofSeconds(60);
 

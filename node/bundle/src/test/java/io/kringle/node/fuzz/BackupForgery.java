@@ -27,7 +27,7 @@ record BackupForgery(List<Content> pages) {
     Optional<String> cursor = Optional.empty();
     do {
       BackupService.Page page = source.get(backups.read(cursor, true));
-      pages.add((Content) Corpus.CODEC.decode(page.content()));
+      pages.add((Content) Corpus.CODEC.get().decode(page.content()));
       cursor = page.next();
     } while (cursor.isPresent());
     return new BackupForgery(pages);
@@ -60,7 +60,8 @@ record BackupForgery(List<Content> pages) {
     RestorePlan plan = RestorePlan.skipping(1, 1, 0, 0);
     target.get(backups.begin(plan));
     for (Content page : pages) {
-      target.get(backups.write(plan, Corpus.CODEC.encode(page)).exceptionally(refused -> null));
+      target.get(
+          backups.write(plan, Corpus.CODEC.get().encode(page)).exceptionally(refused -> null));
     }
     Optional<Throwable> refusal =
         target.get(backups.finish(plan).handle((done, failure) -> Optional.ofNullable(failure)));

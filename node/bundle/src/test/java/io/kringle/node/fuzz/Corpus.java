@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class Corpus {
   static final Schema SCHEMA = Schemas.all();
-  static final KryoCodec CODEC = new KryoCodec(SCHEMA);
+  static final ThreadLocal<KryoCodec> CODEC = ThreadLocal.withInitial(() -> new KryoCodec(SCHEMA));
 
   private static final int KEPT = 16;
   private static final int RECENT = 48;
@@ -56,7 +56,8 @@ final class Corpus {
 
   static Optional<Message> decode(byte[] bytes) {
     try {
-      return Optional.of(CODEC.decode(bytes)).filter(read -> !(read instanceof UnknownMessage));
+      return Optional.of(CODEC.get().decode(bytes))
+          .filter(read -> !(read instanceof UnknownMessage));
     } catch (MalformedMessageException malformed) {
       return Optional.empty();
     }

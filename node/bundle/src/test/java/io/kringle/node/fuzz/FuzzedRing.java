@@ -99,7 +99,7 @@ final class FuzzedRing {
       byte[] lie = forger().message(truth.orElseThrow().getClass(), truth);
       return new Reply(reply.request(), reply.acked(), Bytes.of(lie));
     }
-    return Corpus.CODEC.decode(Corpus.CODEC.encode(message));
+    return Corpus.CODEC.get().decode(Corpus.CODEC.get().encode(message));
   }
 
   /** Forges a quarter of the responses of all nodes from now on. */

@@ -127,7 +127,7 @@ final class HostileClient implements Inbound {
   /** Sends a well-formed request to all members. */
   void replay(Corpus.Sample request, List<Peer> members) {
     Message message = request.message();
-    ask(message.getClass(), Corpus.CODEC.encode(message), request.collection(), members);
+    ask(message.getClass(), Corpus.CODEC.get().encode(message), request.collection(), members);
   }
 
   private void ask(Class<?> type, byte[] forged, Optional<Id> collection, List<Peer> members) {
@@ -137,7 +137,7 @@ final class HostileClient implements Inbound {
             .map(
                 id ->
                     new CollectionRequest(id, Bytes.of(forged), random.nextBoolean(), commandId()))
-            .map(request -> Bytes.of(Corpus.CODEC.encode(request)))
+            .map(request -> Bytes.of(Corpus.CODEC.get().encode(request)))
             .orElse(Bytes.of(forged));
     Kind kind = random.nextInt(8) > 0 ? Kind.DIRECT : Kind.ASK;
     for (Peer member : members) {

@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
 final class GuardedRing implements AutoCloseable {
   static final Schema SCHEMA = Schemas.all();
   static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final KryoCodec CODEC = new KryoCodec(SCHEMA);
+  private final KryoCodec codec = new KryoCodec(SCHEMA);
 
   /** A message of a client, without its envelopes. */
   record Sent(Peer client, Optional<Id> collection, Message message) {}
@@ -54,7 +54,7 @@ final class GuardedRing implements AutoCloseable {
   final List<Id> denials = new ArrayList<>();
 
   private final Simulation simulation =
-      new Simulation(1, message -> CODEC.decode(CODEC.encode(message)));
+      new Simulation(1, message -> codec.decode(codec.encode(message)));
   private final Map<String, Disk> disks = new HashMap<>();
 
   GuardedRing() {
@@ -109,12 +109,12 @@ final class GuardedRing implements AutoCloseable {
     }
   }
 
-  static Message decode(Bytes body) {
-    return CODEC.decode(body.array());
+  Message decode(Bytes body) {
+    return codec.decode(body.array());
   }
 
-  static Bytes encode(Message message) {
-    return Bytes.of(CODEC.encode(message));
+  Bytes encode(Message message) {
+    return Bytes.of(codec.encode(message));
   }
 
   static Grant grant(Set<Role> roles, List<String> keys, List<String> topics) {

@@ -103,10 +103,10 @@ final class QueueSharesOfTokensTest {
         .hasSizeBetween(110, 116);
   }
 
-  private static CollectionRequest find(String name) {
+  private CollectionRequest find(String name) {
     return new CollectionRequest(
         SagaClient.KIND.collection("saga/" + name),
-        GuardedRing.encode(new SagaMessage.FindSaga(name, "id")),
+        guarded.encode(new SagaMessage.FindSaga(name, "id")),
         true,
         Optional.empty());
   }
@@ -129,7 +129,7 @@ final class QueueSharesOfTokensTest {
     List<String> tokens = new ArrayList<>();
     guarded.watch(
         (now, from, to, message) -> {
-          Message body = message instanceof Hop hop ? GuardedRing.decode(hop.body()) : message;
+          Message body = message instanceof Hop hop ? guarded.decode(hop.body()) : message;
           if (!from.isClient() && body instanceof RingWideMessage.BroadcastRequest request) {
             tokens.add(request.token());
           } else if (!from.isClient() && body instanceof RingWideMessage.Flood flood) {

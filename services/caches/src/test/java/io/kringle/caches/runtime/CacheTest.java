@@ -9,7 +9,7 @@ import io.kringle.CacheStatus;
 import io.kringle.KringleCache;
 import io.kringle.KringleCaches;
 import io.kringle.KringleException.Kind;
-import io.kringle.ring.Id;
+import io.kringle.caches.protocol.CacheLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -58,7 +58,7 @@ final class CacheTest extends CacheRing {
     List<String> keys =
         IntStream.range(0, 30_000)
             .mapToObj(Integer::toString)
-            .filter(key -> (Id.ofKey("e/prices/" + key).low() & 0xff) == 0 || key.length() < 3)
+            .filter(key -> CacheLayout.SHARDS.of("e/prices/" + key) == 0 || key.length() < 3)
             .toList();
     keys.forEach(key -> get(cache.put(key, "5")));
 

@@ -9,7 +9,7 @@ import io.kringle.KringleCodec;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.ServiceException;
-import io.kringle.ring.Id;
+import io.kringle.caches.protocol.CacheLayout;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -261,7 +261,7 @@ final class LoaderTest extends CacheRing {
     List<KringleFuture<String>> callers =
         IntStream.iterate(0, n -> n + 1)
             .mapToObj(n -> n + "k".repeat(790))
-            .filter(key -> (Id.ofKey("e/prices/" + key).low() & 0xff) == 0)
+            .filter(key -> CacheLayout.SHARDS.of("e/prices/" + key) == 0)
             .limit(60)
             .map(key -> cache.getAsync(key, any -> begin()))
             .toList();

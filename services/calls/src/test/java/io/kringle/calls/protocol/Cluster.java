@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** Simulated nodes that deduplicate requests, on fake item collections. */
 final class Cluster {
-  private static final KryoCodec CODEC = codec();
+  private final KryoCodec codec = codec();
 
   private final Simulation simulation;
   final FakeCollections.Shared collections;
@@ -64,8 +64,8 @@ final class Cluster {
           peer,
           started -> {
             world = started;
-            mine = new FakeCollections(world, CODEC, collections);
-            replies = new IdempotencyStore(new ServiceHost(world, CODEC, alone, mine));
+            mine = new FakeCollections(world, codec, collections);
+            replies = new IdempotencyStore(new ServiceHost(world, codec, alone, mine));
             return alone;
           });
       collections.started(mine);

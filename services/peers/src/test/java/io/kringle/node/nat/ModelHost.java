@@ -70,8 +70,7 @@ final class ModelHost implements PathSockets {
           world = new Sockets(simulated);
           MemoryStorage storage = new MemoryStorage(task -> after(Duration.ZERO, task), 1L << 30);
           stack =
-              new NodeStack(
-                  world, ModelInternet.CODEC, peer, config, storage, new RememberedPeers());
+              new NodeStack(world, internet.codec, peer, config, storage, new RememberedPeers());
           stack.nat().attach(this);
           return stack;
         });
@@ -160,7 +159,7 @@ final class ModelHost implements PathSockets {
     long now = internet.simulation.now();
     link.lastArrival = Math.max(link.lastArrival, now + connection.latencyNanos);
     for (Message message : link.queue) {
-      Message copy = ModelInternet.CODEC.decode(ModelInternet.CODEC.encode(message));
+      Message copy = internet.codec.decode(internet.codec.encode(message));
       target.after(
           Duration.ofNanos(link.lastArrival - now),
           () -> {

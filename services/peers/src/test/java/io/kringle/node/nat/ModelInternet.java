@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  * loss is noticed after {@code kringle.nat.path-timeout}, as on a connection that is in use.
  */
 final class ModelInternet {
-  static final Codec CODEC = new KryoCodec(Schemas.all());
+  final Codec codec = new KryoCodec(Schemas.all());
   private static final Duration SYN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(3);
 

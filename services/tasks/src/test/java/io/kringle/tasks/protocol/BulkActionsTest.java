@@ -107,7 +107,7 @@ class BulkActionsTest {
 
   private List<Class<?>> storedTypes() {
     return fixture.cluster.collections.everything().stream()
-        .<Class<?>>map(item -> Cluster.CODEC.decode(item.array()).getClass())
+        .<Class<?>>map(item -> fixture.cluster.codec.decode(item.array()).getClass())
         .distinct()
         .toList();
   }

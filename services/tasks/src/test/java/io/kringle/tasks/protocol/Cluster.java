@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /** Simulated nodes with task queues, over item collections that are taken for granted. */
 final class Cluster {
   static final String QUEUE = "mail";
-  static final KryoCodec CODEC = codec();
+  final KryoCodec codec = codec();
 
   private final TasksConfig config;
   final Simulation simulation;
@@ -97,9 +97,9 @@ final class Cluster {
                         return heapBytes;
                       }
                     },
-                    CODEC,
+                    codec,
                     collections);
-            tasks = new Tasks(new ServiceHost(bare, CODEC, new LoneNode(peer), mine), config);
+            tasks = new Tasks(new ServiceHost(bare, codec, new LoneNode(peer), mine), config);
             return new LoneNode(peer);
           });
       collections.started(mine);

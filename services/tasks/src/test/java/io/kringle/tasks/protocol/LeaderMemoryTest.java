@@ -158,7 +158,7 @@ final class LeaderMemoryTest {
     // Stored tasks prove that the schedules fired without any request.
     assertThat(
             queue.cluster.collections.everything().stream()
-                .map(item -> Cluster.CODEC.decode(item.array()))
+                .map(item -> queue.cluster.codec.decode(item.array()))
                 .filter(TaskItem.OpenTask.class::isInstance))
         .hasSize(queues);
     for (int i = 0; i < queues; i++) {

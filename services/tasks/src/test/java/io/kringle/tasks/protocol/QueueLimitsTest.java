@@ -102,7 +102,7 @@ final class QueueLimitsTest {
 
   private long count(Class<? extends TaskItem> type) {
     return fixture.cluster.collections.everything().stream()
-        .filter(item -> type.isInstance(Cluster.CODEC.decode(item.array())))
+        .filter(item -> type.isInstance(fixture.cluster.codec.decode(item.array())))
         .count();
   }
 
