@@ -149,7 +149,7 @@ public final class NodeRoutes implements RouteProvider {
     return ok(request.node().locate(key).thenApply(found -> isMonitor ? found : uncounted(found)));
   }
 
-  /** The number of an arc's records reveals data outside the caller's prefixes. */
+  /** The numbers of an arc's records and writes reveal data outside the caller's prefixes. */
   private static KeyLocation uncounted(KeyLocation location) {
     NodeInfo.Replica arc = location.replica();
     NodeInfo.Replica shown =
@@ -163,8 +163,8 @@ public final class NodeRoutes implements RouteProvider {
             arc.members(),
             arc.learners(),
             0,
-            arc.applied(),
-            arc.lags(),
+            0,
+            List.of(),
             arc.health(),
             arc.problems());
     return new KeyLocation(location.key(), location.id(), shown, location.hops());

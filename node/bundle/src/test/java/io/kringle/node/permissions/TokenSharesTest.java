@@ -15,6 +15,7 @@ import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.leases.protocol.LeaseShards;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderMemory;
@@ -59,6 +60,7 @@ final class TokenSharesTest {
           IdempotencyStore.KIND, "takes memory only while a handler runs",
           SagaQueues.KIND, "is filled through sagas",
           TopicIndex.KIND, "keeps nothing in memory",
+          ConsumerMessage.KIND, "takes memory only while a group has members; flooded below",
           CacheLayout.KIND, "keeps entries on disk; TokenSharesHttpTest floods their names");
 
   private final GuardedRing guarded =
