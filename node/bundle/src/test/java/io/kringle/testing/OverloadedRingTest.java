@@ -167,7 +167,7 @@ class OverloadedRingTest {
     ring.get(operation.apply(-2), LIMIT);
     // A low capacity keeps the test cheap.
     limitLinks(
-        name.matches("get|get_all|write.*|commit|cache_(get|inv.*)|(entity|lease)_manage")
+        name.matches("get|get_all|write.*|commit|cache_(get|inv.*)|lease_manage")
             ? 100
             : name.matches("cache_load|lease_acquire|watch") ? 400 : 200);
     if (name.matches("enqueue|publish|saga_start")) {
@@ -176,8 +176,8 @@ class OverloadedRingTest {
           .network()
           .limit(400, message -> 1 + LaneOperations.payloadBytes(message) / 500);
     }
-    // Acquisitions gain from batches only at a high concurrency.
-    double capacity = capacity(operation, name.equals("lease_acquire") ? 1_024 : 64);
+    // Acquisitions and loads gain from batches only at a high concurrency.
+    double capacity = capacity(operation, name.matches("lease_acquire|cache_load") ? 1_024 : 64);
     Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
 
     goodput((int) timeout.toSeconds() * 2, load);

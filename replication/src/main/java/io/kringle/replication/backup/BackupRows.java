@@ -69,8 +69,8 @@ public final class BackupRows {
           || !(codec.decode(encoded.array()) instanceof Content content)) {
         return invalid("is too large, or was written by a later version of Kringle");
       }
-      if (!isNumber(content.time())
-          || !isNumber(content.wallClock())
+      if (!isTime(content.time())
+          || !isTime(content.wallClock())
           || !isNumber(content.version())
           || content.recoveries() < 0
           || !content.rows().stream().allMatch(BackupRows::isValid)) {
@@ -124,12 +124,17 @@ public final class BackupRows {
             : Optional.empty();
     return own.isPresent()
         && (own.get().equals(CollectionClock.KEY)
-            ? value.size() == Long.BYTES && isNumber(Math.abs(CollectionClock.offset(value)))
+            ? value.size() == Long.BYTES && isTime(Math.abs(CollectionClock.offset(value)))
             : fits(FieldRanges.bytes(own.get()) + value.size()));
   }
 
   private static boolean isNumber(long number) {
     return number >= 0 && number <= Ranges.MAX_NUMBER;
+  }
+
+  /** A restored clock is a sum of such times, and must remain a valid number while it advances. */
+  private static boolean isTime(long millis) {
+    return millis >= 0 && millis <= Ranges.MAX_NUMBER / 8;
   }
 
   private static boolean fits(long bytes) {

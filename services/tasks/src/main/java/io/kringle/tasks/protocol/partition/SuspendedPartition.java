@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.Names;
+import io.kringle.common.Ranges;
 import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.QueueItem;
@@ -38,8 +39,17 @@ public record SuspendedPartition(StoredItems items) {
    */
   public Map<String, Message> remainder() {
     return metadata()
+        .map(
+            old ->
+                old.stamped(
+                    plausible(old.sequence()), plausible(old.time()), plausible(old.ahead())))
         .map(old -> old.deleted(old.layout()).named(queue().orElse("")))
         .map(empty -> Collections.<String, Message>singletonMap(PartitionKeys.METADATA, empty))
         .orElseGet(Collections::emptyMap);
+  }
+
+  /** A number near its maximum is damage, and would suspend the empty partition again. */
+  private static long plausible(long number) {
+    return number > Ranges.MAX_NUMBER / 2 ? 0 : number;
   }
 }
