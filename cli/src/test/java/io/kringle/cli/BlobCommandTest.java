@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the commands for blobs, and their backup, against real nodes. */
 @Isolated("it captures the output of commands")
 @Timeout(120)
+@Tag("long")
 final class BlobCommandTest {
   private final byte[] content = new byte[100_000];
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -143,7 +144,6 @@ final class BlobCommandTest {
   /** The blob is replaced before its content is read, while it is, and after all blobs are. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1 << 20, 24 << 20})
-  @Tag("long")
   void aBlobThatIsReplacedDuringABackupIsRestoredInOneOfItsVersions(int afterBytes)
       throws IOException {
     byte[] old = new byte[24 << 20];

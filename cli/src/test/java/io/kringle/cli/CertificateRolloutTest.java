@@ -32,10 +32,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The certificates of a ring from {@code init}: their authority, renewal and rotation. */
+@Tag("long")
 class CertificateRolloutTest {
   @TempDir Path directory;
   private final StringWriter err = new StringWriter();

@@ -25,12 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The commands that talk to a node, with one that is a process of its own. */
 @Isolated("it looks at what commands print")
+@Tag("long")
 class CommandsOnARealNodeTest {
   @TempDir static Path directory;
   private static JvmNode node;

@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the commands and the Java client say about failed connections, on real sockets. */
+@Tag("long")
 class ConnectionErrorsTest {
   private static final String TOKEN = "kringle_0123456789abcdef_" + "s".repeat(43);
 

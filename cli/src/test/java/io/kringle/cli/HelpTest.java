@@ -9,9 +9,11 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Tag("long")
 class HelpTest {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
 

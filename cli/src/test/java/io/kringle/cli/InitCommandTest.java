@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that {@code kringle init} writes, and rings that start from them. */
 @Isolated("it looks at what commands print")
+@Tag("long")
 class InitCommandTest {
   @TempDir Path directory;
   private final StringWriter err = new StringWriter();
@@ -225,7 +226,6 @@ class InitCommandTest {
   }
 
   @Test
-  @Tag("long")
   void theRingKeyRenewsAdmitsAndRevokesNodes() throws IOException {
     Kringle first = startRingOfOne();
     Files.move(admit("a", "--expires 700d"), file("a/node.crt"), StandardCopyOption.ATOMIC_MOVE);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lease run} in a process of its own. */
+@Tag("long")
 class LeaseRunTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -114,7 +115,6 @@ class LeaseRunTest {
   }
 
   @Test
-  @Tag("long")
   void aRevokedCommandIsKilledBeforeTheLeasePassesOn() throws IOException {
     Process process = run(node, "revoked --ttl 1h --grace 200ms", STUBBORN);
     String pids = awaitPids();
@@ -128,7 +128,6 @@ class LeaseRunTest {
   }
 
   @ParameterizedTest
-  @Tag("long")
   @ValueSource(strings = {"KILL", "STOP"})
   void commandEndsBeforeLeasePassesOnWhenRunnerIsSignalled(String signal) throws IOException {
     Process process = run(node, signal + " --ttl 10s", STUBBORN);
@@ -142,7 +141,6 @@ class LeaseRunTest {
   }
 
   @Test
-  @Tag("long")
   void renewalsMoveToAnotherNodeAndTheCommandStopsWhenNoneIsLeft() throws IOException {
     try (Kringle first = startNode();
         Kringle second = joining(first);

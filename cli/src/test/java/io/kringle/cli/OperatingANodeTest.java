@@ -31,12 +31,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** An operator looks at a process that has a disk, a certificate and a JSON log. */
 @Isolated("it looks at what commands print")
+@Tag("long")
 class OperatingANodeTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

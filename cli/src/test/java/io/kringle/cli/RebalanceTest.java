@@ -41,6 +41,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** The command moves an embedded node that has neither seeds nor a data directory. */
 @Isolated("it looks at what commands print")
+@Tag("long")
 class RebalanceTest {
   private static final byte[] PAYLOAD = "payload".getBytes(UTF_8);
 
@@ -113,7 +114,6 @@ class RebalanceTest {
   }
 
   @Test
-  @Tag("long")
   void aMemberMovesWithoutANewCertificateAndRestartsWithItsOriginalOne(@TempDir Path data)
       throws IOException {
     RingKey key = RingKey.create("test", Instant.now());
@@ -142,7 +142,6 @@ class RebalanceTest {
   }
 
   @Test
-  @Tag("long")
   void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
     try (Kringle mover = Kringle.builder().name("mover").http("127.0.0.1:0").startAndWait();
         Kringle second = startAt(0.1, mover);

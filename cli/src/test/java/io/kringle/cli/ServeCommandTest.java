@@ -23,10 +23,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that are services: {@code serve} in a process of its own, and {@code call}. */
+@Tag("long")
 class ServeCommandTest {
   private static Kringle node;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation of a node's costs as it is called from a shell. */
+@Tag("long")
 class SimScaleCommandTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -31,7 +32,6 @@ class SimScaleCommandTest {
   }
 
   @Test
-  @Tag("long")
   void reportsTheCostsOfAllWorkUnderChurn() throws JsonProcessingException {
     JsonNode report = json("sim scale --nodes 12 --seed 1 --duration 25s --churn 15 --json");
     assertThat(report.path("replaced").asInt()).isPositive();

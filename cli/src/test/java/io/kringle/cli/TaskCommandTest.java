@@ -30,10 +30,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workers in other processes: a shell command, and the program of {@code docs/tasks.md}. */
+@Tag("long")
 class TaskCommandTest {
   private static final Pattern PYTHON = Pattern.compile("(?s)```python\n(.*?)```");
   private static Kringle node;

@@ -24,10 +24,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What nodes that need tokens answer to callers with, without, and with the wrong one. */
+@Tag("long")
 final class AccessHttpTest {
   private static final HttpClient CLIENT = GatewayFixture.CLIENT;
 

@@ -47,6 +47,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  * logs, changes of members and whatever else there is in its name: in plain, with a key of its own,
  * and with the certificate of another ring. Nothing of it arrives.
  */
+@Tag("long")
 class HostileNodeTest {
   private static final int MESSAGES = 2_000;
   private static final int KEYS = 20;

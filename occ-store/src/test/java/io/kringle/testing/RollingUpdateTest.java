@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An operator who waits only for readiness replaces all nodes, and the ring loses nothing. */
+@Tag("long")
 final class RollingUpdateTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration QUICK = Duration.ofSeconds(3);
@@ -128,7 +129,6 @@ final class RollingUpdateTest {
 
   @ParameterizedTest
   @MethodSource("updates")
-  @Tag("long")
   void twoUpdatesInARowLoseNothing(int nodes, Disks disks, Update update) {
     try (SimulatedRing<Kringle> ring = filled(builder(disks, nodes))) {
       for (int round = 0; round < 2; round++) {

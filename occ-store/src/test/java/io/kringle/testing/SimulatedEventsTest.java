@@ -6,9 +6,11 @@ import io.kringle.Kringle;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operator reads when nodes come and go: the same events as a real node logs. */
+@Tag("long")
 final class SimulatedEventsTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

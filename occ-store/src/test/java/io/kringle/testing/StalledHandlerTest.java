@@ -11,9 +11,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A handler that blocks on something that is not simulated fails the test with its stack. */
+@Tag("long")
 final class StalledHandlerTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -18,9 +18,11 @@ import io.kringle.routing.secure.SecureRoutingConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages between members that have no connection with each other. */
+@Tag("long")
 class MessageRelayTest {
   private static final int NODES = 60;
   private static final int LIMIT = 16;

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each address has one owner, through a crash and a partition. */
+@Tag("long")
 class AddressPoolTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int ADDRESSES = 10;

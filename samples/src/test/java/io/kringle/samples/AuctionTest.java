@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that an auction keeps its bids and its deadline when its nodes crash. */
+@Tag("long")
 class AuctionTest {
   @Test
   void theHighestBidderGetsTheLotAlthoughItsNodesCrash() {

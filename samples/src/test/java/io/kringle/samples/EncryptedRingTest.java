@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the example of the security guide. */
+@Tag("long")
 class EncryptedRingTest {
   private static KringleBuilder encrypted(Path directory) {
     return Kringle.builder().data(directory).set("security.mode", "require");

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every high score is held by the owner of its game and by no other node. */
+@Tag("long")
 class HighScoresTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the examples in the Javadoc of the API, and requires one at each entry point. */
+@Tag("long")
 class JavadocExamplesTest {
   private static final Path API =
       Path.of("").toAbsolutePath().getParent().resolve("api/src/main/java/io/kringle");

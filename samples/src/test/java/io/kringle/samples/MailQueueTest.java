@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that all mail is sent despite crashes and a network partition. */
+@Tag("long")
 class MailQueueTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

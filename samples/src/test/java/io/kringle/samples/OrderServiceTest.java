@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the order service on five simulated nodes. */
+@Tag("long")
 class OrderServiceTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -100,7 +101,6 @@ class OrderServiceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("long")
   void noOrderIsLostOrDoubledByACrashAndAPartition(long seed) {
     try (SimulatedRing<OrderService> ring = start(seed)) {
       for (int node = 0; node < CUSTOMERS; node++) {
@@ -195,7 +195,6 @@ class OrderServiceTest {
   }
 
   @Test
-  @Tag("long")
   void theSweepShipsAnOrderThatUsedUpItsAttempts() {
     try (SimulatedRing<OrderService> ring = start(1)) {
       carrierIsDown = true;

@@ -12,9 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no node exceeds its capacity, even during a crash and a network partition. */
+@Tag("long")
 class ThumbnailServiceTest {
   private static final Duration TAKES = Duration.ofMillis(50);
 

@@ -6,9 +6,11 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a service on simulated nodes: no number is issued twice. */
+@Tag("long")
 class TicketServiceTest {
   private static final Duration BETWEEN_CUSTOMERS = Duration.ofMillis(100);
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -9,9 +9,11 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that flights and hotels agree despite a crash and a network partition. */
+@Tag("long")
 class TripBookingTest {
   @Test
   void everyTravellerGetsBothBookingsOrNeither() {

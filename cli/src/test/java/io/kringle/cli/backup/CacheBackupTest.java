@@ -26,9 +26,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backs up and restores simulated rings that have caches. */
+@Tag("long")
 final class CacheBackupTest {
   private static final String VALUE = "x".repeat(20_000);
   private static final int KEYS = 100;

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backs up, restores and merges durable entities, with their timers and undelivered messages. */
+@Tag("long")
 final class EntityBackupTest {
   private static final EntityType<Order, Long> ACCOUNT =
       EntityType.of("account", Order.class, Long.class);

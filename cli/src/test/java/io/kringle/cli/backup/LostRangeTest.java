@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses all replicas of some arcs, saves the rest, and declares the gap empty. */
+@Tag("long")
 final class LostRangeTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final List<String> KEYS =
@@ -192,7 +193,6 @@ final class LostRangeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
-  @Tag("long")
   void replicasThatReturnServeNothingButKeepTheirData(int returning) throws IOException {
     start(returning);
     lose(5);
@@ -239,7 +239,6 @@ final class LostRangeTest {
   }
 
   @Test
-  @Tag("long")
   void everyFeatureWorksInTheRangeAndLeasesWaitForTheRecoveryDelay() {
     start(2);
     List<String> names = KEYS.subList(0, 12).stream().map(key -> key.replace('/', '-')).toList();
@@ -298,7 +297,6 @@ final class LostRangeTest {
   }
 
   @Test
-  @Tag("long")
   void rangeLostTwiceReusesNoVersion() {
     start(1);
     String id = ring.node(clockwise.get((clockwise.indexOf(0) + 4) % 8)).id();

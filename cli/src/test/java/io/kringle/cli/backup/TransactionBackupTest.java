@@ -21,9 +21,11 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backs up the accounts of a bank during transfers, and expects their total after a restore. */
+@Tag("long")
 final class TransactionBackupTest {
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 24).mapToObj(i -> "account/" + i).toList();

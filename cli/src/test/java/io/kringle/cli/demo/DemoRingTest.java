@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.cli.Main;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A demo that fails says which node, and what that had to say. */
+@Tag("long")
 class DemoRingTest {
 
   @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.QueueStatus;
 import io.kringle.testkit.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class DemoShopTest {
   @Test
   void theShopUsesEveryFeatureThatTheConsoleShows() {

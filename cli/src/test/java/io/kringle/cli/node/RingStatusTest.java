@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The diagnosis and the exit code follow the failures of a ring. */
+@Tag("long")
 class RingStatusTest {
   private static RingStatus statusAfterAWhile(SimulatedRing<Kringle> ring) {
     ring.run(Duration.ofSeconds(20));

@@ -21,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Buckets in a simulated ring. */
+@Tag("long")
 final class KringleProxyManagerTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int LIMIT = 300;

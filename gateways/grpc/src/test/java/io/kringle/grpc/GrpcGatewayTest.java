@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import peer2peer.node.ConnectRequest;
@@ -42,6 +43,7 @@ import peer2peer.node.NodeGrpc;
 import peer2peer.node.NodeGrpc.NodeBlockingStub;
 
 /** Real nodes that serve the mesh protocol on loopback. */
+@Tag("long")
 final class GrpcGatewayTest {
   private static final Duration TTL = Duration.ofMinutes(10);
 

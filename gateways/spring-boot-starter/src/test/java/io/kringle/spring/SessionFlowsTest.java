@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.Banner;
@@ -31,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * Runs each flow against Tomcat's own sessions, and against two instances that share their sessions
  * and take turns. The responses must be equal.
  */
+@Tag("long")
 final class SessionFlowsTest {
   private static final Kringle NODE = Kringle.builder().set("store.timeout", "1m").startAndWait();
   private static List<ConfigurableApplicationContext> tomcat;

@@ -16,9 +16,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Signalling between the nodes of a simulated ring. */
+@Tag("long")
 final class SignallingTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int QUEUE = 40;

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** WebRTC signalling over HTTP, with a token that permits nothing else. */
+@Tag("long")
 final class WebRtcHttpTest {
   @TempDir static Path directory;
   private static Kringle node;

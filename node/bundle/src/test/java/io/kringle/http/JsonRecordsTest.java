@@ -29,9 +29,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes send the records of the Java API, not copies, and a client can read them back. */
+@Tag("long")
 final class JsonRecordsTest {
   /** The records that resemble one of the Java API, and what they do besides. */
   private static final Map<String, String> DIFFERENT =

@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Data stored over HTTP is charged to the caller's token, even if the token has no prefixes. */
+@Tag("long")
 final class TokenSharesHttpTest {
   @TempDir static Path directory;
   private static Kringle node;

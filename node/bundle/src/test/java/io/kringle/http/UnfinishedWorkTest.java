@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Work that is at a client when its caller, that client or the node goes. */
+@Tag("long")
 final class UnfinishedWorkTest {
   private static final String PAY = "/v1/services/pay?deduplicate=1h";
   private static final String MAIL = "/v1/queues/mail/work";

@@ -15,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The setup of a real node runs before the node joins its ring. */
+@Tag("long")
 final class BeforeJoinTest {
   private final List<CompletionStage<?>> stages = new CopyOnWriteArrayList<>();
 

@@ -33,12 +33,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Handlers that block, on real nodes: they wait on a latch until everything else is over, so what
  * happens meanwhile does not wait for them.
  */
+@Tag("long")
 final class BlockingHandlersTest {
   private static final Duration LONG = Await.LIMIT;
 

@@ -18,10 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node works whatever happens to the application's executor. */
+@Tag("long")
 final class CallbackExecutorTest {
   static Stream<Named<ExecutorService>> executors() {
     ExecutorService shutDown = Executors.newSingleThreadExecutor();

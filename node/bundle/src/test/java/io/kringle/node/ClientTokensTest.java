@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Admits real clients by access token. */
+@Tag("long")
 class ClientTokensTest {
   @TempDir static Path directory;
   private static SecuredRing ring;
@@ -103,7 +104,6 @@ class ClientTokensTest {
 
   /** An unverified seed counts as silent, so each start waits for its timeout. */
   @Test
-  @Tag("long")
   void aSeedThatTheRingCertificateDoesNotVerifyFailsTheStart() throws IOException {
     Path foreign =
         Files.writeString(

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A wrong clock is named and outvoted, and a jump leaves nothing behind. */
+@Tag("long")
 final class ClockSkewTest {
   private static final Duration MONTH = Duration.ofDays(30);
   private static final Duration WHILE = Duration.ofSeconds(10);

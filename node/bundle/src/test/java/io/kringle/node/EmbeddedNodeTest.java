@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks how a node shares a JVM with an application: meters, handles and the JVM's lifetime. */
+@Tag("long")
 final class EmbeddedNodeTest {
 
   @Test

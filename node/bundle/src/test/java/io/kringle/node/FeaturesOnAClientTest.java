@@ -46,10 +46,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses every feature from two real clients with one access token, in a ring of three members. */
+@Tag("long")
 class FeaturesOnAClientTest {
   private static final Duration LIMIT = Await.LIMIT;
   private static final Duration TTL = Duration.ofSeconds(30);

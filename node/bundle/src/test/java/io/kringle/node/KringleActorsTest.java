@@ -31,9 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An actor of an application that subscribes to topics, and serves and calls services. */
+@Tag("long")
 final class KringleActorsTest {
   private static final SubscribeOptions FEW =
       SubscribeOptions.DEFAULT.from(new Start.Oldest()).buffer(2, 1_000);

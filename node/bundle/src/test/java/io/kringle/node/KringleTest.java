@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes in one process, through the API that applications use. */
+@Tag("long")
 class KringleTest {
 
   @TempDir Path temporary;
@@ -280,7 +281,6 @@ class KringleTest {
   }
 
   @Test
-  @Tag("long")
   void leaveFailsAndNodeStaysAfterInternalFailure() {
     Kringle first = start(Kringle.builder());
     Kringle leaver = start(Kringle.builder().seeds(first.endpoint()));

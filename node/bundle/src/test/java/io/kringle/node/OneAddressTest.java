@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A client with a token, on real sockets, whose members advertise addresses that are closed to
  * clients.
  */
+@Tag("long")
 final class OneAddressTest {
   /** The first byte of a client's request for a member. */
   private static final int TUNNEL = 0xf5;

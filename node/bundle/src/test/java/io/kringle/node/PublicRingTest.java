@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A ring without an admission: five nodes with ids that have cost work, and some without. */
+@Tag("long")
 class PublicRingTest {
   private static final ProofOfWork ASKED = new ProofOfWork(8);
   private static final List<Kringle> NODES = new ArrayList<>();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes stay in their ring, and notice when it has been replaced. */
+@Tag("long")
 final class RingIdentityTest {
   private static final Duration TTL = Duration.ofHours(1);
 
@@ -78,7 +79,6 @@ final class RingIdentityTest {
   }
 
   @Test
-  @Tag("long")
   void lateDiscoveredFounderJoinsIfEmptyElseReportsNotReady(@TempDir Path data) {
     String other = FreeAddresses.of(1).get(0);
     KringleBuilder member =

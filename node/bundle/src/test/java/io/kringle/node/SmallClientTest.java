@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an application that has only {@code kringle-client} against a real member. */
+@Tag("long")
 final class SmallClientTest {
   @TempDir static Path directory;
   private static List<String> output;

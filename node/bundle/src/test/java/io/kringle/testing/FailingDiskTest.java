@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client writes to a ring of three while disks are full, slow or stalled. */
+@Tag("long")
 class FailingDiskTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration TICK = Duration.ofMillis(250);

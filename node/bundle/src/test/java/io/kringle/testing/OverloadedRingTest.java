@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Overloads a ring whose links carry a fixed number of messages per second, from a client. */
+@Tag("long")
 class OverloadedRingTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -143,7 +144,6 @@ class OverloadedRingTest {
     overload(lane);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("otherLanes")
   void tenTimesTheCapacityKeepsGoodputAndLeasesInEveryOtherLane(String lane) {

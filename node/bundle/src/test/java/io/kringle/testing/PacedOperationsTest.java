@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * until it passes a window, or is listed here with a reason. {@link OverloadedRingTest} shows what
  * the windows achieve, and must know each that is found here.
  */
+@Tag("long")
 class PacedOperationsTest {
   private static final int BURST = 80;
   private static final int WINDOW = 64;

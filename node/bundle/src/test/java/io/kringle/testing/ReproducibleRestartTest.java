@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A node that restarts or stops visits everything that the application has opened. The order must
  * not depend on identity hashes, which differ between two runs of a seed.
  */
+@Tag("long")
 final class ReproducibleRestartTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int OPENED = 8;

@@ -13,10 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A ring with twice as many members as a node may have connections. */
+@Tag("long")
 final class SimulatedConnectionLimitTest {
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final int LIMIT = 16;

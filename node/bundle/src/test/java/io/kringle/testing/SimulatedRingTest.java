@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Time passes, faults happen as they are named, and the seed decides. */
+@Tag("long")
 final class SimulatedRingTest {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final Duration LATER = Duration.ofMinutes(2);
@@ -283,7 +284,6 @@ final class SimulatedRingTest {
   }
 
   @Test
-  @Tag("long")
   void nodeLogRecordsMessagesAcrossRestartsAndIsBounded() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       ring.crash(1);

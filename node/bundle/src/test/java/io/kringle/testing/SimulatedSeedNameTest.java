@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Complete nodes behind one unreliable seed name, whose addresses change at each start. */
+@Tag("long")
 class SimulatedSeedNameTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that replicas are spread over zones. Node n is in zone n modulo the number of zones. */
+@Tag("long")
 final class SimulatedZonesTest {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final int KEYS = 40;
@@ -62,7 +63,6 @@ final class SimulatedZonesTest {
 
   @ParameterizedTest
   @MethodSource("seedsOfLargeRings")
-  @Tag("long")
   void aRingLargerThanALeafSetHealsWithoutOneZone(long seed) {
     try (SimulatedRing<Kringle> ring = start(seed, 21, 3)) {
       loseLastThirdAndServe(ring);
@@ -140,7 +140,6 @@ final class SimulatedZonesTest {
   }
 
   @Test
-  @Tag("long")
   void twoZonesCauseAWarningUntilAThirdIsAdded() {
     try (SimulatedRing<Kringle> ring = start(1, 3, 2)) {
       assertThat(warnings(ring))

@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unknown fields follow the value that was read, and never another. */
+@Tag("long")
 final class UnknownFieldRuleTest {
   private static final String ANN = "{'name':'Ann','passport':'A'}";
   private static final String BOB = "{'name':'Bob','passport':'B'}";

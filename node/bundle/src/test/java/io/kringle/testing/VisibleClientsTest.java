@@ -21,9 +21,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The members of a simulated ring list its clients, and count their operations. */
+@Tag("long")
 class VisibleClientsTest {
   private static final Duration TTL = Duration.ofHours(1);
   private static final List<Integer> MEMBERS = List.of(0, 1, 2);

@@ -7,10 +7,12 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of real nodes without any feature. */
+@Tag("long")
 final class RealRingTest {
   @TempDir Path data;
 

@@ -32,9 +32,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions through the Java API. */
+@Tag("long")
 final class TransactionsTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final byte[] ONE = {'1'};

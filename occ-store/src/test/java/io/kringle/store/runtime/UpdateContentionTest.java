@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cost and the fairness of updates when all nodes update one key without a pause. */
+@Tag("long")
 final class UpdateContentionTest {
   private static final String KEY = "hot";
   private static final int UPDATES = 600;

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages to every node: each hears them once, and the sender learns how many did. */
+@Tag("long")
 class BroadcastTest {
   private static final int SEEDS = TestSize.of(2, 10);
 

@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Publish and subscribe on rings that do not change. */
+@Tag("long")
 class PublishTest {
   private static final int MANY = 2 * TopicsConfig.DEFAULT.historyMessages();
 

@@ -20,9 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics are listed, described and deleted on a simulated ring. */
+@Tag("long")
 final class TopicManagementTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final SubscribeOptions OLDEST =

@@ -19,11 +19,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Prefix watches that neither ask nor remember the arcs without their keys. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class WatchInLargeRingTest {
   private static final int NODES = 40;
   private static final Duration SOON = Duration.ofSeconds(2);

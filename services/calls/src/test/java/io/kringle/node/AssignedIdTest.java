@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes of an open ring obtain their ids from the ring. */
+@Tag("long")
 final class AssignedIdTest {
   private final List<Kringle> nodes = new ArrayList<>();
 

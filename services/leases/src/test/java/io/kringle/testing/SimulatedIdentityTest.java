@@ -9,10 +9,12 @@ import io.kringle.ring.placement.EvenIds;
 import io.kringle.spi.MoveService;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes without data directories stay in their ring, and clients notice its replacement. */
+@Tag("long")
 final class SimulatedIdentityTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration TTL = Duration.ofHours(1);

@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader of a saga enforces the order of a worker's requests. */
+@Tag("long")
 final class SagaStepOrderTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

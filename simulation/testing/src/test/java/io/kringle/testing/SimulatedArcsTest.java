@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The arcs that listeners are told cover the ring exactly once, whatever happens to its nodes. */
+@Tag("long")
 class SimulatedArcsTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -61,7 +62,6 @@ class SimulatedArcsTest {
   }
 
   @Test
-  @Tag("long")
   void arcsCoverRingWithoutOverlapForManySeeds() {
     builder(7).forSeeds(5, TestSize.of(5, 24), SimulatedArcsTest::runFaults);
     builder(20).forSeeds(2, TestSize.of(2, 4), SimulatedArcsTest::runFaults);

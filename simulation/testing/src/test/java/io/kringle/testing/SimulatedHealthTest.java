@@ -8,11 +8,13 @@ import io.kringle.NodeInfo;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node says so when nothing can be read or written, for as long as that lasts, and not else. */
+@Tag("long")
 final class SimulatedHealthTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration LONG = Duration.ofMinutes(5);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listing the members of a ring, and listening to their changes. */
+@Tag("long")
 class SimulatedMembersTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -214,7 +215,6 @@ class SimulatedMembersTest {
   }
 
   @Test
-  @Tag("long")
   void listenersFollowDistantNodesOfALargeRing() {
     SimulatedRing.builder()
         .nodes(TestSize.of(40, 100))

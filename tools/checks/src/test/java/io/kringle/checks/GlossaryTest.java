@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the glossary is sorted and defines only terms that are in use. */
+@Tag("long")
 final class GlossaryTest {
   private static final Path GLOSSARY = Checkout.root().resolve("docs/glossary.md");
 

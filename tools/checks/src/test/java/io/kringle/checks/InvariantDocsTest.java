@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that every class, method and test that a document names exists. */
+@Tag("long")
 final class InvariantDocsTest {
   /** Packages of the JDK whose classes a document may name. */
   private static final List<String> JDK_PACKAGES =

@@ -16,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The layers, by package: each knows those below it that it is built on, and no other. */
+@Tag("long")
 final class LayersTest {
   /**
    * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may

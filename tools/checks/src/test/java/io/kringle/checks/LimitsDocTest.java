@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table of limits has every class that rejects work for a limit, and the code's values. */
+@Tag("long")
 final class LimitsDocTest {
   /** Creates a rejection, as opposed to comparing with one. */
   private static final Pattern REJECTS =

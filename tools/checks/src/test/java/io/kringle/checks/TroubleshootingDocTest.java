@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the troubleshooting guide with the findings and errors that the code can report. */
+@Tag("long")
 final class TroubleshootingDocTest {
   private static final Pattern USE = Pattern.compile("\\bFinding\\.([A-Z_]{2,})\\b");
 

@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the name of a type in the main code has one meaning. Nested types may share a name,
  * such as {@code Get} in several protocols, unless the glossary reserves the word.
  */
+@Tag("long")
 final class TypeNamesTest {
   /** Words that fit almost anything, and that the glossary gives one meaning. */
   private static final Set<String> RESERVED = Set.of("Call", "Turn");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the archive that {@code mvn package} built, and uses it as an operator would. */
+@Tag("long")
 final class ArchiveTest {
   /** Hides the modules that only a JDK has, such as the compiler. */
   private static final String JRE_OPTIONS =
@@ -48,7 +49,6 @@ final class ArchiveTest {
   }
 
   @Test
-  @Tag("long")
   void threeNodesFormARingAndSurviveTheLossOfOne() throws Exception {
     List<String> addresses = FreeAddresses.of(6);
     List<String> peers = addresses.subList(0, 3);

@@ -16,12 +16,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which changed certificate files a running HTTPS server adopts. */
+@Tag("long")
 final class TlsReloadTest {
   private final Instant now = Instant.now();
   private final RingKey ring = RingKey.create("ring", now);

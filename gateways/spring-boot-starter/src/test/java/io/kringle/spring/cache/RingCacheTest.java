@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -31,6 +32,7 @@ import org.springframework.cache.Cache.ValueRetrievalException;
 import org.springframework.cache.CacheManager;
 
 /** Runs two clients of a simulated ring. The test's thread is the caller of the cached methods. */
+@Tag("long")
 final class RingCacheTest {
   private static final String TOO_LARGE = "x".repeat(KringleCaches.MAX_VALUE_BYTES);
 

@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules that the settings of every feature follow. */
+@Tag("long")
 final class AllSettingsTest {
   @Test
   void eachSettingHasAVariableOfItsOwn() {

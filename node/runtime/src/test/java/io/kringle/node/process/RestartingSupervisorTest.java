@@ -27,11 +27,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What happens to calls when a node changes from one instance to the next. The instances are fakes.
  */
+@Tag("long")
 final class RestartingSupervisorTest {
   private static final Id RING = Id.ofKey("ring");
 

@@ -19,9 +19,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two sides that shake hands in memory. */
+@Tag("long")
 class PeerAuthenticatorTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final int WARM_UPS = 100;

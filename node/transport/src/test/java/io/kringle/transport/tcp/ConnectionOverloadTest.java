@@ -27,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many strangers at once take neither the memory of a node nor the place of its companions. */
+@Tag("long")
 class ConnectionOverloadTest {
   private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);
   private static final int MIB = 1 << 20;

@@ -40,9 +40,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that require encryption talk to nodes that their ring has admitted, and to no other. */
+@Tag("long")
 class EncryptionTest {
   private static final Duration DAY = Duration.ofDays(1);
   private static final InstantSource CLOCK = InstantSource.system();

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Dfuzz.mutations=100} mutates each frame that often; {@code -Dfuzz.seed=…} repeats a
  * run.
  */
+@Tag("long")
 class HandshakeFuzzTest {
   private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
   private static final int MUTATIONS = Integer.getInteger("fuzz.mutations", 1);

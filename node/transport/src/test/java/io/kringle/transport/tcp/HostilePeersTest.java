@@ -28,9 +28,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Strangers and broken peers lose their connection, and harm no other peer. */
+@Tag("long")
 class HostilePeersTest {
   private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);
   private static final Id STRANGER = Id.ofKey("stranger");

@@ -29,11 +29,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client reaches members through the one whose address it can dial. */
+@Tag("long")
 class TunnelTest {
   private final EventLoopGroup loops = TcpTransport.eventLoops(2);
   private final List<AutoCloseable> open = new ArrayList<>();

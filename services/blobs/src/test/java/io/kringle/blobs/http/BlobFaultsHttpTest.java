@@ -53,11 +53,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transfers of blobs with slow or failing clients, and a scripted API in place of the ring. */
+@Tag("long")
 final class BlobFaultsHttpTest {
   private static final BlobInfo HUGE =
       new BlobInfo("a".repeat(64), KringleBlobs.MAX_LENGTH, 4096, 1, 1, Instant.EPOCH, List.of());

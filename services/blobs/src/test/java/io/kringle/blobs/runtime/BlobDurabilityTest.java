@@ -19,10 +19,12 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("long")
 class BlobDurabilityTest extends BlobRing {
   private static final BlobOptions ONE_COPY = BlobOptions.DEFAULT.copies(1);
 

@@ -13,9 +13,11 @@ import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A name and its blob lie in different shards, and still agree. */
+@Tag("long")
 class BlobNamesTest extends BlobRing {
   private static final String NAME = "model";
 

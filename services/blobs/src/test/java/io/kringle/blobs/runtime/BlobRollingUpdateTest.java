@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes stop and never return, and the operator waits only for readiness. */
+@Tag("long")
 class BlobRollingUpdateTest extends BlobRing {
 
   private List<BlobId> startWithBlobs(int nodes, String onStop, long seed) {

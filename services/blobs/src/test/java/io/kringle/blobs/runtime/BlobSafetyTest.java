@@ -10,11 +10,13 @@ import io.kringle.blobs.messages.BlobId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What health, a put and a leave say about the copies of blobs is true. */
+@Tag("long")
 class BlobSafetyTest extends BlobRing {
   private static final BlobOptions ONE_COPY = BlobOptions.DEFAULT.copies(1);
 

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cost of blobs, in messages and bytes, does not grow with their number. */
+@Tag("long")
 class BlobScaleTest extends BlobRing {
   private final Codec codec = new KryoCodec(Schemas.all());
   private long messages;

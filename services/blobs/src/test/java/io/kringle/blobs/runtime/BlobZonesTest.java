@@ -7,9 +7,11 @@ import io.kringle.testing.SimulatedRing;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class BlobZonesTest extends BlobRing {
   private static final int ZONES = 3;
 

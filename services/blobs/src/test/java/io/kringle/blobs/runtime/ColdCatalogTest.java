@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaders serve shards of the catalog that are on disk, and no read blocks their nodes. */
+@Tag("long")
 class ColdCatalogTest extends BlobRing {
   @Test
   void aListingAtTheStartOfATermLoadsItsShardsFirst() {

@@ -9,10 +9,12 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Stored;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy tells by itself whether a put can have succeeded with it. */
+@Tag("long")
 class FailedPutsTest extends BlobRing {
   private static final BlobId ID = MemoryEngine.manifest("a").id();
 

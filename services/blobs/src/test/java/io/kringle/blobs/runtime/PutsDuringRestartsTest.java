@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Puts in a ring of three, of which one node is restarted or down. */
+@Tag("long")
 class PutsDuringRestartsTest extends BlobRing {
   private static final BlobOptions THREE = BlobOptions.DEFAULT.copies(3);
 

@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replaces embedded nodes that have default settings, and waits only for readiness. */
+@Tag("long")
 class ReplacedRealNodesTest {
   private static final int BLOBS = Integer.getInteger("kringle.test.blobs", 100);
   private static final int CONCURRENCY = 32;

@@ -9,9 +9,11 @@ import io.kringle.blobs.runtime.MemoryEngine.Stored;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.node.LayerRestart;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only an explicit deletion deletes a copy at once. */
+@Tag("long")
 class UnlistedCopiesTest extends BlobRing {
 
   /** Restarts a node with one more file. */

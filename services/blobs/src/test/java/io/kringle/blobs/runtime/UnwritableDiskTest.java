@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One real node of three cannot write blobs. */
+@Tag("long")
 class UnwritableDiskTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

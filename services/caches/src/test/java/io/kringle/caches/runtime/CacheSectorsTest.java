@@ -7,9 +7,11 @@ import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists the caches of a ring that is large enough to be divided into sectors. */
+@Tag("long")
 final class CacheSectorsTest {
   @Test
   void anArcInTwoSectorsCountsOnce() {

@@ -7,9 +7,11 @@ import io.kringle.KringleCache;
 import io.kringle.testing.SimulatedMisses;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A full cache whose entries are on disk, under new leaders. */
+@Tag("long")
 final class ColdCachesTest extends CacheRing {
 
   private static final String VALUE = "x".repeat(3_000);

@@ -10,8 +10,10 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.testing.RingInspector;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class EvictionTest extends CacheRing {
 
   private static final String VALUE = "x".repeat(3_000);

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a real node with default settings, whose heap is smaller than a burst of values. */
+@Tag("long")
 final class SmallHeapTest {
 
   @Test

@@ -28,9 +28,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services over HTTP: called by clients, and served by them. */
+@Tag("long")
 final class ServicesHttpTest {
   private static final HttpClient CLIENT = GatewayFixture.CLIENT;
   private static Kringle node;

@@ -19,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A service with default settings keeps its throughput under overload, and recovers. */
+@Tag("long")
 class OverloadTest {
   private static final int THREADS = 64;
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -17,9 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes stop and start under a steady load of service calls, and no call fails. */
+@Tag("long")
 final class RollingRestartTest {
   private static final int NODES = 4;
   private static final int SEEDS = Integer.getInteger("kringle.test.restart.seeds", 1);

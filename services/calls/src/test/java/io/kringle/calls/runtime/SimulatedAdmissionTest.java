@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services that need room, on a ring where some nodes have less of it. */
+@Tag("long")
 class SimulatedAdmissionTest {
   private static final Duration TAKES = Duration.ofMillis(5);
   private static final int SLOWED = 10;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Actors on real nodes. */
+@Tag("long")
 final class ActorEntitiesTest {
   private static final EntityType<String, String> TYPE =
       EntityType.of("log", String.class, String.class);
@@ -191,7 +192,6 @@ final class ActorEntitiesTest {
   }
 
   @Test
-  @Tag("long")
   void actorThatExceedsItsTimeLimitIsReplaced() {
     CallOptions patient = CallOptions.timeout("2m");
     KringleFuture<String> slow = ref("hanging").ask("hang", patient);

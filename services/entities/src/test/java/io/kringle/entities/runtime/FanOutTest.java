@@ -20,11 +20,13 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One entity sends each of its commands to many others, which append them to their states. */
+@Tag("long")
 final class FanOutTest {
   private static final EntityType<String, String> TYPE =
       EntityType.of("fan", String.class, String.class);

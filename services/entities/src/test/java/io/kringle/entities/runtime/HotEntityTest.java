@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Overloads a counter whose commands state how many milliseconds they take. */
+@Tag("long")
 class HotEntityTest extends AccountRing {
   private static final EntityType<Integer, Integer> TYPE =
       EntityType.of("counter", Integer.class, Integer.class);

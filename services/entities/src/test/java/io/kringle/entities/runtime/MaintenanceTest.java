@@ -23,9 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listing and dropping timers and messages, and purging, from a client. */
+@Tag("long")
 final class MaintenanceTest extends AccountRing {
   private static final String ACCOUNT = Accounts.TYPE.name();
   private static final EntityType<String, String> RELAY =

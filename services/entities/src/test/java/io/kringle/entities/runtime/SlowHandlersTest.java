@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable entities whose handlers take seconds of virtual time. */
+@Tag("long")
 final class SlowHandlersTest extends AccountRing {
   private static final EntityType<String, String> TYPE =
       EntityType.of("slow", String.class, String.class);

@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the placement and the life cycle of singleton instances on simulated nodes. */
+@Tag("long")
 class SingletonsTest extends LeaseRing {
 
   private record Job(int node, SingletonSlot slot) {}

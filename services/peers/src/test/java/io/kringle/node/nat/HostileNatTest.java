@@ -27,9 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that liars, strangers and flooders are refused, and do not affect other nodes. */
+@Tag("long")
 class HostileNatTest {
   private static final RelayConfig LIMITS = RelayConfig.DEFAULT;
 

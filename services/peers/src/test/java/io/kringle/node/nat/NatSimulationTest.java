@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks which path two nodes get behind each kind of NAT, and how soon. */
+@Tag("long")
 class NatSimulationTest {
   private static final int SEEDS = Integer.getInteger("kringle.nat.seeds", TestSize.of(3, 100));
 

@@ -34,9 +34,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contracts of the saga API, on a simulated ring. */
+@Tag("long")
 class SimulatedSagasTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retrying and removing dead tasks, purging and deleting, also while leaders change. */
+@Tag("long")
 class BulkActionsTest {
   private static final String QUEUE = Cluster.QUEUE;
   private static final TaskOptions ONCE = TaskOptions.DEFAULT.maxAttempts(1);

@@ -11,9 +11,11 @@ import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tasks that have to begin in time, and what else wants their unique keys. */
+@Tag("long")
 final class ExpiryTest {
   private static final TaskOptions SOON = TaskOptions.DEFAULT.expireAfter("1s");
 

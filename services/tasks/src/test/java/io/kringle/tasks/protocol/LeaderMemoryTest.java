@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader's memory is bounded in bytes across all its queues. */
+@Tag("long")
 final class LeaderMemoryTest {
   private static final TasksConfig CONFIG = SettingsReader.defaults("tasks.", TasksConfig.class);
   private static final long LIMIT = 512 << 10;

@@ -29,9 +29,11 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** New leaders work on tasks that are on disk, and no read blocks their nodes. */
+@Tag("long")
 final class ColdBacklogTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);

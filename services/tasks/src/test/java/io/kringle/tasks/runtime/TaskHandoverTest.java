@@ -15,10 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that are stopped and started again one after the other, while each of them runs tasks. */
+@Tag("long")
 final class TaskHandoverTest {
   private static final int NODES = 5;
   private static final Duration FORMED = Duration.ofSeconds(20);

@@ -29,9 +29,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retry policies, the exceptions that override them, and heartbeats, through the Java API. */
+@Tag("long")
 final class TaskRetriesTest {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -21,9 +21,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Task queues of real nodes. */
+@Tag("long")
 final class TasksOnRealNodesTest {
   private static Kringle one;
   private static Kringle other;

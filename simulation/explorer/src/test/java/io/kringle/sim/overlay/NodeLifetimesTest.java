@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sessions have the mean that was asked for, and the quantiles of their distribution. */
+@Tag("long")
 class NodeLifetimesTest {
   private static final Duration MEAN = Duration.ofMinutes(10);
   private static final int DRAWS = 400_000;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.TestFactory;
  * change traces, {@code mvn test -pl simulation/workloads -am -Dtest=ScenarioTest
  * -Dkringle.scenarios=write -Dsurefire.failIfNoSpecifiedTests=false} writes them anew.
  */
+@Tag("long")
 final class ScenarioTest {
   private static final Path FILES =
       Checkout.root().resolve("simulation/workloads/src/test/scenarios");

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Files that are damaged or removed behind the store's back. */
+@Tag("long")
 class DamagedFilesTest extends DiskFixture {
   private final byte[] content = content(1, 3 * PIECE + 5);
 

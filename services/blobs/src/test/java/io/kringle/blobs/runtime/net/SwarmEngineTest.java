@@ -45,12 +45,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Engines exchange blobs over loopback, and withstand peers that break the rules. */
+@Tag("long")
 class SwarmEngineTest {
   private static final int PIECE = 16 << 10;
   private static final BlobsConfig UNLIMITED = config(0, 0, EngineNode.TIMEOUT);
