@@ -55,9 +55,11 @@ public record TopicsConfig(
   /** The time for which an anycast is remembered after its timeout. */
   public static final Duration ANYCAST_RETENTION = Duration.ofSeconds(30);
 
+  private static final int MAX_PENDING = 10_000;
+
   /** The defaults of {@code reference.conf}. */
   public static final TopicsConfig DEFAULT =
-      SettingsReader.defaults("topics.", TopicsConfig.class, 10_000, 65_536, 4_096);
+      SettingsReader.defaults("topics.", TopicsConfig.class, MAX_PENDING, 65_536, 4_096);
 
   public TopicsConfig {
     requirePositive("fan-out", fanOut);

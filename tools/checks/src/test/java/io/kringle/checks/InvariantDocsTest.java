@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,9 @@ final class InvariantDocsTest {
       Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z][A-Za-z]+)");
   private static final Pattern CODE = Pattern.compile("`([A-Z][a-z][A-Za-z]*)(?:\\.([a-zA-Z]+))?`");
 
+  /** The source text of every type, by simple name. */
+  private static final Map<String, String> SOURCES = new TreeMap<>();
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -76,13 +80,12 @@ final class InvariantDocsTest {
         "docs/internals/entities.md"
       })
   void everyInvariantNamesExistingTests(String document) throws IOException {
-    Map<String, String> sources = sources();
     List<String> numbers = new ArrayList<>();
     for (String line : lines(document)) {
       Matcher row = INVARIANT.matcher(line);
       if (row.matches()) {
         numbers.add(row.group(1));
-        assertThat(missing(row.group(2), sources)).as(line).isEmpty();
+        assertThat(missing(row.group(2))).as(line).isEmpty();
         assertThat(CODE.matcher(row.group(2)).results()).as(line).isNotEmpty();
       }
     }
@@ -91,13 +94,12 @@ final class InvariantDocsTest {
 
   @Test
   void everyNameInADocumentExists() throws IOException {
-    Map<String, String> sources = sources();
     List<String> missing = new ArrayList<>();
     // The changelog also names types that were renamed or removed.
     List<Path> documents =
         DocLinksTest.documents().stream().filter(file -> !file.endsWith("CHANGELOG.md")).toList();
     for (Path document : documents) {
-      for (String name : missing(Files.readString(document), sources)) {
+      for (String name : missing(Files.readString(document))) {
         missing.add(document.getFileName() + ": " + name);
       }
     }
@@ -107,19 +109,19 @@ final class InvariantDocsTest {
 
   @Test
   void anUnknownNameIsReported() throws IOException {
-    assertThat(missing("`Ring`, `Rang`, `Ring.create`, `Ring.crate`", sources()))
+    assertThat(missing("`Ring`, `Rang`, `Ring.create`, `Ring.crate`"))
         .containsExactly("`Rang`", "`Ring.crate`");
   }
 
   /** Returns the code spans that look like a class or a member but name nothing. */
-  private static List<String> missing(String text, Map<String, String> sources) {
+  private static List<String> missing(String text) {
     return CODE.matcher(text)
         .results()
         .filter(code -> !FOREIGN.contains(code.group(1)))
-        .filter(code -> sources.containsKey(code.group(1)) || !isOfTheJdk(code.group(1)))
+        .filter(code -> SOURCES.containsKey(code.group(1)) || !isOfTheJdk(code.group(1)))
         .filter(
             code -> {
-              Optional<String> source = Optional.ofNullable(sources.get(code.group(1)));
+              Optional<String> source = Optional.ofNullable(SOURCES.get(code.group(1)));
               Optional<String> method = Optional.ofNullable(code.group(2));
               return source
                   .filter(all -> method.isEmpty() || hasMember(all, method.get()))
@@ -143,16 +145,14 @@ final class InvariantDocsTest {
     return Files.readAllLines(Checkout.root().resolve(document));
   }
 
-  /** Returns the source text of every type, by simple name. */
-  private static Map<String, String> sources() throws IOException {
-    Map<String, String> sources = new TreeMap<>();
+  @BeforeAll
+  static void readSources() throws IOException {
     for (Path file :
         Checkout.files().stream().filter(each -> each.toString().endsWith(".java")).toList()) {
       String source = Files.readString(file);
       TYPE.matcher(source)
           .results()
-          .forEach(type -> sources.merge(type.group(1), source, String::concat));
+          .forEach(type -> SOURCES.merge(type.group(1), source, String::concat));
     }
-    return sources;
   }
 }

@@ -26,7 +26,7 @@ final class LimitsDocTest {
   /** Creates a rejection, as opposed to comparing with one. */
   private static final Pattern REJECTS =
       Pattern.compile(
-          "(?<![=!]=\\s{1,40}[\\w.]{0,40})(?<!hasFailed\\(Failure\\.)Kind\\.OVERLOADED"
+          "(?=Kind\\.OVERLOADED)(?<![=!]=\\s{1,40}[\\w.]{0,40})(?<!hasFailed\\(Failure\\.)"
               + "|\\.overloaded\\(|new [\\w.]*Busy\\(");
 
   /** Transports and gateways reject in their own terms: by a rate, or with a text. */
