@@ -114,6 +114,10 @@ class OverloadedRingTest {
     return () -> IntStream.range(open(), count).forEach(any -> call(operation));
   }
 
+  private Runnable tenTimes(double capacity, IntFunction<KringleFuture<?>> operation) {
+    return () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
+  }
+
   /**
    * Returns the best throughput at several concurrencies: too few calls leave links idle, and too
    * many are repeated. Each round begins and ends idle, so it counts no work of another round.
@@ -178,11 +182,18 @@ class OverloadedRingTest {
     }
     // Acquisitions and loads gain from batches only at a high concurrency.
     double capacity = capacity(operation, name.matches("lease_acquire|cache_load") ? 1_024 : 64);
-    Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
+    if (name.equals("publish")) {
+      // Its batches grow with the window, which takes longer than those rounds last.
+      goodput((int) timeout.toSeconds() * 2, tenTimes(capacity, operation));
+      capacity = Math.max(capacity, goodput(16, tenTimes(capacity, operation)));
+    }
+    Runnable load = tenTimes(capacity, operation);
 
     goodput((int) timeout.toSeconds() * 2, load);
     Duration settled = ring.now();
-    double goodput = goodput(timeout.equals(TIMEOUT) ? 4 : TestSize.of(3, 4), load);
+    int seconds = timeout.equals(TIMEOUT) ? 4 : TestSize.of(3, 4);
+    // These calls complete in large batches, of which a short period has too few.
+    double goodput = goodput(name.matches("publish|type entity") ? 16 : seconds, load);
 
     // The guide names these two among its limits.
     assertThat(goodput).isGreaterThan((name.matches("enqueue|flood") ? 0.75 : 0.9) * capacity);
@@ -260,7 +271,7 @@ class OverloadedRingTest {
     ring.simulation().network().limitReceivers(lane.equals("get") ? 300 : 1_000);
     goodput(1, keepOpen(64, operation));
     double capacity = goodput(2, keepOpen(64, operation));
-    Runnable load = () -> IntStream.range(0, (int) capacity / 5).forEach(any -> call(operation));
+    Runnable load = tenTimes(capacity, operation);
 
     goodput(5, load);
 
