@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 public final class RingContext extends RunContext {
   /** Longer than any delay in the default settings, the longest of which is {@code keep-place}. */
-  public static final Duration PATIENCE = Duration.ofMinutes(8);
+  public static final Duration OPERATOR_TIMEOUT = Duration.ofMinutes(8);
 
   /** The time in which a ring must recover from random faults, under {@link RandomSettings}. */
   public static final Duration MAX_HEALING = Duration.ofMinutes(2);
@@ -269,11 +269,11 @@ public final class RingContext extends RunContext {
 
   /** Like {@link #await(Duration, Supplier)}, for as long as the ring may take to recover. */
   public void await(Supplier<Optional<String>> pending) {
-    await(patience(), pending);
+    await(recoveryTimeout(), pending);
   }
 
-  private Duration patience() {
-    return hasOperator ? PATIENCE : MAX_HEALING;
+  private Duration recoveryTimeout() {
+    return hasOperator ? OPERATOR_TIMEOUT : MAX_HEALING;
   }
 
   private void await(Duration limit, Duration interval, Supplier<Optional<String>> pending) {
@@ -294,7 +294,7 @@ public final class RingContext extends RunContext {
    */
   public void complete(Function<Application, Optional<String>> step) {
     await(
-        patience(),
+        recoveryTimeout(),
         REQUEST_INTERVAL,
         () -> random().any(fleet.joined()).map(step).orElse(Optional.of("no node runs")));
   }
@@ -307,7 +307,7 @@ public final class RingContext extends RunContext {
             call,
             result::add,
             failure -> log("a call on " + node + " has failed: " + failure.getMessage()));
-    if (!runUntil(() -> end.isDone() || !node.isRunning(), patience())) {
+    if (!runUntil(() -> end.isDone() || !node.isRunning(), recoveryTimeout())) {
       throw new Abort("a call on " + node + " does not complete");
     }
     return result.stream().findFirst();

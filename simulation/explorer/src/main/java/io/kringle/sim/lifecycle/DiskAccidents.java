@@ -88,7 +88,7 @@ record DiskAccidents(
     if (fleet.hasDisks()) {
       operator.awaitCalm();
       operator.awaitStatus();
-      context.faultBegins(RingContext.PATIENCE);
+      context.faultBegins(RingContext.OPERATOR_TIMEOUT);
       context.count(UnplannedFaults.FAULTS);
     }
     return fleet.hasDisks();

@@ -73,14 +73,14 @@ final class OperatorTerminal {
 
   /** Waits for a condition that is cheap enough to be checked after every event. */
   void await(String what, BooleanSupplier condition) {
-    if (!context.runUntil(condition, RingContext.PATIENCE)) {
+    if (!context.runUntil(condition, RingContext.OPERATOR_TIMEOUT)) {
       throw gaveUp(what);
     }
   }
 
   /** Repeats an attempt until it has a result, and returns at that very moment. */
   <T> T retry(String what, Supplier<Optional<T>> attempt) {
-    long end = context.now() + RingContext.PATIENCE.toNanos();
+    long end = context.now() + RingContext.OPERATOR_TIMEOUT.toNanos();
     lastError = "";
     Optional<T> result = attempt.get();
     while (result.isEmpty()) {
@@ -106,7 +106,7 @@ final class OperatorTerminal {
 
   private static RingContext.Abort gaveUp(String what) {
     return new RingContext.Abort(
-        "waited %s in vain for %s".formatted(DurationText.of(RingContext.PATIENCE), what));
+        "waited %s in vain for %s".formatted(DurationText.of(RingContext.OPERATOR_TIMEOUT), what));
   }
 
   /** Runs a command on a node. The result is empty if it fails or the process ends. */

@@ -48,7 +48,7 @@ final class OperatorTerminalTest {
         .isInstanceOf(RingContext.Abort.class)
         .hasMessageEndingWith("to recover: a");
     assertThat(Duration.ofNanos(context.now() - start))
-        .isGreaterThanOrEqualTo(RingContext.PATIENCE);
+        .isGreaterThanOrEqualTo(RingContext.OPERATOR_TIMEOUT);
   }
 
   @Test
