@@ -136,6 +136,23 @@ final class BackupRowsTest {
   }
 
   @Test
+  void aTimeMustLeaveRoomForTheRestoredClockToAdvance() {
+    long max = Ranges.MAX_NUMBER / 8;
+    List<Row> clocks = List.of(BackupRows.clock(ID, max));
+    assertThat(isAccepted(new Content(max, max, 0, 0, clocks))).isTrue();
+    assertThat(BackupRows.isValid(BackupRows.clock(ID, -max))).isTrue();
+
+    assertThat(
+            List.of(
+                new Content(max + 1, 0, 0, 0, List.of()),
+                new Content(0, max + 1, 0, 0, List.of()),
+                new Content(0, -1, 0, 0, List.of())))
+        .noneMatch(BackupRowsTest::isAccepted);
+    assertThat(List.of(max + 1, -max - 1, Long.MIN_VALUE))
+        .noneMatch(offset -> BackupRows.isValid(BackupRows.clock(ID, offset)));
+  }
+
+  @Test
   void anExpiredRecordLeavesOnlyItsVersionOrItsFence() {
     Content content =
         new Content(
