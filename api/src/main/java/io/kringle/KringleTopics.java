@@ -58,7 +58,8 @@ public interface KringleTopics {
    * @param options the start position, the buffer size and the policy for a slow handler
    * @return a stage that completes when the subscription is confirmed; no message published
    *     afterwards is missed. It fails with {@code TIMEOUT} if the topic's leader did not respond
-   *     in time
+   *     in time. For a durable subscription, it fails with {@code UNAVAILABLE} or {@code
+   *     OVERLOADED} if the offset cannot be stored within that time
    */
   KringleFuture<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options);
@@ -86,7 +87,9 @@ public interface KringleTopics {
    * @param options the start position of a new group, and this member's concurrency, timeout and
    *     retry policy
    * @return a stage that completes once the group is certain to receive all messages published
-   *     afterwards. It fails with {@code TIMEOUT} if the group's dispatcher did not respond in time
+   *     afterwards. It fails with {@code TIMEOUT} if the group's dispatcher did not respond in
+   *     time, and with {@code UNAVAILABLE} or {@code OVERLOADED} if the group cannot start within
+   *     that time, as for a lack of space
    */
   KringleFuture<GroupMembership> join(
       String topic, String group, TopicHandler handler, GroupOptions options);

@@ -82,6 +82,17 @@ public sealed interface ConsumerMessage extends Message {
   }
 
   /**
+   * The stored record of a recently deleted durable subscription. It acts as the holder, so only a
+   * subscriber that has seen it can create the subscription again.
+   *
+   * @param number random, like that of a subscriber
+   * @param time the collection's clock at the deletion, in milliseconds
+   */
+  record SubscriptionTombstone(long number, long time) implements ConsumerMessage {
+    public static final String KEY = "tombstone";
+  }
+
+  /**
    * Commits the offset of a durable subscription, and makes the sender its holder. It has no effect
    * unless the holder is {@code subscriber} or {@code replaces}, so a late copy takes the
    * subscription from no later subscriber.
@@ -118,7 +129,8 @@ public sealed interface ConsumerMessage extends Message {
    * The response to {@link ReadConsumer}.
    *
    * @param offset empty if the consumer does not exist
-   * @param holder the subscriber of a durable subscription, or {@link #NOBODY}
+   * @param holder the subscriber of a durable subscription, the number of its tombstone, or {@link
+   *     #NOBODY}
    * @param members the number of members of a group
    */
   record ConsumerState(Optional<CommittedOffset> offset, long holder, int members)

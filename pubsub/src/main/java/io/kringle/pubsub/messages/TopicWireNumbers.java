@@ -16,6 +16,7 @@ public final class TopicWireNumbers {
         .add(203, TreeMessage.Refresh.class)
         .add(204, TreeMessage.NotParent.class)
         .add(205, TreeMessage.Leave.class)
+        .addCarried(206, ConsumerMessage.SubscriptionTombstone.class)
         .add(207, TreeMessage.FetchRequest.class)
         .add(208, TreeMessage.FetchResponse.class)
         .add(209, TreeMessage.Invite.class)

@@ -12,8 +12,10 @@ import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
 import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
 import io.kringle.pubsub.messages.ConsumerMessage.Holder;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.ConsumerMessage.SubscriptionTombstone;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.durable.CommitValidator;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
@@ -27,6 +29,7 @@ import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,6 +43,7 @@ import java.util.Optional;
  *       leader commits nothing.
  *   <li>Only the holder of a durable subscription commits its offset, which never goes back within
  *       an epoch of the topic. A takeover stores the holder and the offset together.
+ *   <li>A commit that was sent before a deletion does not undo it while the tombstone lasts.
  * </ul>
  */
 final class ConsumerLeader implements ServiceState {
@@ -56,6 +60,9 @@ final class ConsumerLeader implements ServiceState {
 
   /** The time within which the members of a group report to a new leader. */
   private static final long REPORT_NANOS = TopicsConfig.BEAT.multipliedBy(3).toNanos();
+
+  /** The time after which no copy of a commit can still be in transit. */
+  private static final long TOMBSTONE_MILLIS = Duration.ofMinutes(10).toMillis();
 
   private final ServiceContext context;
   private final SharedGroups groups;
@@ -86,8 +93,8 @@ final class ConsumerLeader implements ServiceState {
         .query(ReadConsumer.class, (leader, read) -> Result.ok(leader.state()))
         .command(DeleteConsumer.class, ConsumerLeader::delete)
         .describedAs(items -> "the offset of a consumer group or durable subscription")
-        // The holder belongs to the original ring.
-        .onRestore((key, item) -> Optional.of(item).filter(any -> !key.equals(Holder.KEY)))
+        // The holder and the tombstone belong to the original ring.
+        .onRestore((key, item) -> Optional.of(item).filter(any -> key.equals(CommittedOffset.KEY)))
         .start(topics.services());
   }
 
@@ -96,6 +103,7 @@ final class ConsumerLeader implements ServiceState {
     if (!(request instanceof MemberReport) || isIdle()) {
       items.item(CommittedOffset.KEY);
       items.item(Holder.KEY);
+      items.item(SubscriptionTombstone.KEY);
     }
   }
 
@@ -144,7 +152,7 @@ final class ConsumerLeader implements ServiceState {
 
   private Result<CommitResult> store(Commit commit) {
     Optional<Holder> former = holder();
-    long current = numberOf(former);
+    long current = holderNumber();
     if (current != commit.subscriber() && current != commit.replaces()) {
       return Result.ok(new CommitResult(current));
     }
@@ -156,8 +164,9 @@ final class ConsumerLeader implements ServiceState {
     }
     if (offset().isEmpty()) {
       batch.markAddsStoredData();
+      tombstone().ifPresent(any -> batch.remove(SubscriptionTombstone.KEY));
     }
-    boolean takesOver = current != commit.subscriber();
+    boolean takesOver = former.isEmpty() || current != commit.subscriber();
     if (takesOver) {
       batch.put(Holder.KEY, new Holder(commit.node(), commit.subscriber()));
     }
@@ -186,6 +195,10 @@ final class ConsumerLeader implements ServiceState {
     CollectionView.WriteBatch batch = context.items().batch();
     batch.remove(CommittedOffset.KEY);
     batch.remove(Holder.KEY);
+    if (request.consumer().kind() == Kind.DURABLE) {
+      long number = 1 + context.random().nextLong(Long.MAX_VALUE);
+      batch.put(SubscriptionTombstone.KEY, new SubscriptionTombstone(number, context.time()));
+    }
     Result<ConsumerDeleted> result =
         context.items().change(batch, new ConsumerDeleted(true, false));
     if (result.isOk()) {
@@ -200,7 +213,7 @@ final class ConsumerLeader implements ServiceState {
   }
 
   private ConsumerState state() {
-    return new ConsumerState(offset(), numberOf(holder()), members());
+    return new ConsumerState(offset(), holderNumber(), members());
   }
 
   private Optional<CommittedOffset> offset() {
@@ -211,12 +224,39 @@ final class ConsumerLeader implements ServiceState {
     return context.items().find(Holder.class, Holder.KEY);
   }
 
-  private static long numberOf(Optional<Holder> holder) {
-    return holder.map(Holder::subscriber).orElse(ConsumerMessage.NOBODY);
+  private Optional<SubscriptionTombstone> tombstone() {
+    return context.items().find(SubscriptionTombstone.class, SubscriptionTombstone.KEY);
+  }
+
+  private long holderNumber() {
+    return holder()
+        .map(Holder::subscriber)
+        .or(() -> tombstone().map(SubscriptionTombstone::number))
+        .orElse(ConsumerMessage.NOBODY);
   }
 
   private int members() {
     return dispatcher.map(GroupDispatcher::memberCount).orElse(0);
+  }
+
+  @Override
+  public void sweep() {
+    context.whenLoaded(this::tombstone, () -> tombstone().ifPresent(this::expire));
+  }
+
+  /** If the change is rejected, the next sweep repeats it. */
+  private void expire(SubscriptionTombstone tombstone) {
+    long now = context.time();
+    CollectionView.WriteBatch batch = context.items().batch();
+    if (now < tombstone.time()) {
+      // A merge of arcs has set the clock back.
+      batch.put(SubscriptionTombstone.KEY, new SubscriptionTombstone(tombstone.number(), now));
+    } else if (now - tombstone.time() >= TOMBSTONE_MILLIS) {
+      batch.remove(SubscriptionTombstone.KEY);
+    }
+    if (!batch.isEmpty()) {
+      var unused = context.items().change(batch);
+    }
   }
 
   @Override

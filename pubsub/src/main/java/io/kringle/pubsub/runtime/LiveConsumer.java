@@ -11,6 +11,8 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.TopicsConfig;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -74,21 +76,28 @@ abstract class LiveConsumer {
 
   /** Connects on a new stack. This may take a while, because the node must find its ring first. */
   final void reopen() {
+    long startedAt = calls.nanos();
     connect()
         .onLoop()
         .whenComplete(
             (connected, failure) -> {
               if (failure != null) {
-                notReopened(ApiFailures.of(failure));
+                notReopened(ApiFailures.of(failure), Duration.ofNanos(calls.nanos() - startedAt));
               }
             });
   }
 
   /** If the new stack has failed too, the next one connects. */
-  private void notReopened(KringleException failure) {
+  private void notReopened(KringleException failure, Duration elapsed) {
     LOG.warn("cannot resume {}: {}", name, failure.getMessage());
     KringleException.Kind kind = failure.kind();
-    if (kind == KringleException.Kind.TIMEOUT && !closed) {
+    // A rejection by a leader comes shortly before the timeout, and one by this node at once.
+    boolean hasTimedOut =
+        kind == KringleException.Kind.TIMEOUT
+            || ((kind == KringleException.Kind.UNAVAILABLE
+                    || kind == KringleException.Kind.OVERLOADED)
+                && elapsed.compareTo(TopicsConfig.SUBSCRIBE_TIMEOUT.dividedBy(2)) > 0);
+    if (hasTimedOut && !closed) {
       reopen();
     } else if (kind != KringleException.Kind.OUTCOME_UNKNOWN && !closed) {
       end(failure);

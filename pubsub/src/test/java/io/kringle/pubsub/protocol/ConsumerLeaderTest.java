@@ -77,8 +77,54 @@ class ConsumerLeaderTest {
     commit(1, ConsumerMessage.NOBODY, 10, 0);
     assertThat(call(DURABLE, new DeleteConsumer(DURABLE)).existed()).isTrue();
 
-    assertThat(commit(1, 1, 20, 0)).isEqualTo(ConsumerMessage.NOBODY);
+    assertThat(commit(1, 1, 20, 0)).isNotEqualTo(1);
+    assertThat(commit(1, ConsumerMessage.NOBODY, 10, 0)).isNotEqualTo(1);
     assertThat(state(DURABLE).offset()).isEmpty();
+  }
+
+  @Test
+  void aCommitThatHasSeenOneDeletionDoesNotUndoTheNext() {
+    commit(1, ConsumerMessage.NOBODY, 10, 0);
+    call(DURABLE, new DeleteConsumer(DURABLE));
+    long seen = state(DURABLE).holder();
+    assertThat(commit(2, seen, 20, 0)).isEqualTo(2);
+    call(DURABLE, new DeleteConsumer(DURABLE));
+
+    assertThat(commit(2, seen, 20, 0)).isNotEqualTo(2);
+    assertThat(state(DURABLE).offset()).isEmpty();
+  }
+
+  @Test
+  void aTombstoneExpiresEvenIfTheClockGoesBack() {
+    commit(1, ConsumerMessage.NOBODY, 10, 0);
+    call(DURABLE, new DeleteConsumer(DURABLE));
+    cluster.collections.merge(Duration.ofDays(1));
+    cluster.collections.findAll();
+
+    cluster.run(590);
+    cluster.collections.findAll();
+    assertThat(state(DURABLE).holder()).isNotEqualTo(ConsumerMessage.NOBODY);
+
+    cluster.run(20);
+    cluster.collections.findAll();
+    assertThat(state(DURABLE).holder()).isEqualTo(ConsumerMessage.NOBODY);
+  }
+
+  @Test
+  void heartbeatsDoNotRewriteAnUnchangedOffset() {
+    for (int i = 0; i < 200; i++) {
+      node.join(Cluster.TOPIC, "mail", GroupOptions.DEFAULT);
+      cluster.run(0.005);
+    }
+    // The acknowledgement must fall among the heartbeats.
+    cluster.run(2.5);
+    int before = cluster.collections.accepted;
+
+    node.publish(Cluster.TOPIC, "message");
+    cluster.run(3);
+
+    assertThat(cluster.collections.accepted - before).isEqualTo(1);
+    assertThat(state(GROUP).offset()).map(CommittedOffset::low).contains(1L);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Failure;
 import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -165,6 +166,75 @@ class DurableTest {
       assertThat(second.sequences).isEqualTo(numbers(1, isBusy ? 10 : 5));
       assertThat(second.ends).isEmpty();
     }
+  }
+
+  @Test
+  void aSubscriberWhoseTakeoverIsUnansweredCarriesOnForTheOneThatItHasEnded() {
+    Cluster cluster = Cluster.fixed(10, 3);
+    Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
+    cluster.collections.losesResponseTo = Commit.class::isInstance;
+    Taker second = cluster.nodes.get(2).subscribe(DURABLE);
+    cluster.run(1);
+    assertThat(first.ends).hasSize(1);
+    publish(cluster, 3);
+
+    second.confirmed();
+    cluster.collections.losesResponseTo = request -> false;
+    cluster.run(15);
+    assertThat(second.sequences).isEqualTo(numbers(1, 3));
+    assertThat(second.ends).isEmpty();
+
+    Taker third = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
+    publish(cluster, 1);
+    assertThat(third.sequences).containsExactly(4L);
+    assertThat(second.ends).hasSize(1);
+  }
+
+  @Test
+  void anAssumedTakeoverThatHadNoEffectIsRepeated() {
+    Cluster cluster = Cluster.fixed(11, 3);
+    Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
+    cluster.collections.losesResponseTo = Commit.class::isInstance;
+    cluster.collections.refusals = 1;
+    Taker second = cluster.nodes.get(2).subscribe(DURABLE).confirmed();
+    cluster.run(15);
+    assertThat(first.ends).isEmpty();
+
+    cluster.collections.losesResponseTo = request -> false;
+    cluster.collections.refusals = 0;
+    cluster.run(15);
+    assertThat(first.ends).hasSize(1);
+    assertThat(second.ends).isEmpty();
+  }
+
+  @Test
+  void anUnansweredCreationTimesOut() {
+    Cluster cluster = Cluster.fixed(12, 3);
+    cluster.collections.losesResponseTo = Commit.class::isInstance;
+    Taker first = cluster.nodes.get(1).subscribe(DURABLE);
+    cluster.run(11);
+
+    assertThat(first.refusal()).isEqualTo(Failure.Kind.TIMEOUT);
+  }
+
+  @Test
+  void aSubscriberThatLosesTheRaceToCreateASubscriptionResumesAtItsOffset() {
+    Cluster cluster = Cluster.fixed(13, 3);
+    publish(cluster, 10);
+    cluster.ledgers.unreadable(1);
+    Taker slow = cluster.nodes.get(1).subscribe(DURABLE.from(new Start.After(8)));
+    cluster.run(2);
+
+    Node winner = cluster.nodes.get(2);
+    Commit creation = new Commit(TOPIC, "mine", winner.peer, 1, ConsumerMessage.NOBODY, 2, 0);
+    assertThat(
+            winner.call(ConsumerMessage.collection(creation.consumer()), creation).value().holder())
+        .isEqualTo(1);
+    cluster.ledgers.unreadable(0);
+    slow.confirmed();
+    cluster.run(1);
+
+    assertThat(slow.sequences).isEqualTo(numbers(3, 10));
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
-import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
@@ -16,7 +15,6 @@ import io.kringle.pubsub.protocol.support.TopicsContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -166,7 +164,12 @@ public final class Subscribers {
 
     private void giveUp() {
       Consumer<Result<Subscription>> done = waiting;
-      if (done != null) {
+      if (done == null) {
+        return;
+      }
+      if (durable != null && durable.assumeTakeover()) {
+        positioned(done);
+      } else {
         cancel(() -> {});
         String reason = "timed out connecting to the leader of topic " + source.topic();
         done.accept(Result.failed(Failure.Kind.TIMEOUT, reason));
@@ -184,27 +187,24 @@ public final class Subscribers {
     private void begin(long last, Consumer<Result<Subscription>> done) {
       DurableSubscription taking = durable;
       Start from = options.from();
+      OptionalInt given = subscriber.epoch();
       if (taking == null) {
-        cursor.seek(from, subscriber.epoch(), last, () -> positioned(done));
+        cursor.seek(from, given, last, () -> positioned(done));
       } else {
-        Runnable take = () -> taking.take(() -> positioned(done));
-        taking.find(
-            stored -> {
-              if (from instanceof Start.Resume || stored.isEmpty()) {
-                cursor.seek(from, epochOfStart(stored), last, take);
+        taking.acquire(
+            (stored, take) -> {
+              if (stored.isEmpty()) {
+                cursor.seek(from, given, last, take);
+              } else if (from instanceof Start.Resume) {
+                // A subscriber that resumes by number alone was last connected in the stored epoch.
+                cursor.seek(from, OptionalInt.of(given.orElse(stored.get().epoch())), last, take);
               } else {
                 Start after = new Start.After(stored.get().low());
                 cursor.seek(after, OptionalInt.of(stored.get().epoch()), last, take);
               }
-            });
+            },
+            () -> positioned(done));
       }
-    }
-
-    /** A subscriber that resumes by number alone was last connected in the stored epoch. */
-    private OptionalInt epochOfStart(Optional<CommittedOffset> stored) {
-      return subscriber.epoch().isEmpty() && stored.isPresent()
-          ? OptionalInt.of(stored.get().epoch())
-          : subscriber.epoch();
     }
 
     @Override

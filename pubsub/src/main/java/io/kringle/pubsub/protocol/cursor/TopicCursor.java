@@ -90,13 +90,16 @@ final class TopicCursor {
   }
 
   /**
-   * Determines the start position, retrying indefinitely.
+   * Determines the start position, retrying indefinitely. It may be repeated until the cursor
+   * opens.
    *
    * @param readIn the epoch in which the position {@code from} was read, if that is known
    * @param last all messages after this sequence number will reach this node
    * @param positioned called when the position is known, unless the cursor is closed first
    */
   void seek(Start from, OptionalInt readIn, long last, Runnable positioned) {
+    missedFrom = NONE;
+    page.close();
     if (from instanceof Start.Now) {
       next = last + 1;
       enter(log.epochs());

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.durable;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.Commit;
@@ -8,11 +9,13 @@ import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -23,8 +26,9 @@ import java.util.function.LongSupplier;
  * <p>Guarantees:
  *
  * <ol>
- *   <li>The offset is committed before the confirmation, after every {@value #COMMIT_THRESHOLD}
- *       acknowledged messages, once a second if it has advanced, and on cancellation.
+ *   <li>The offset is committed before the confirmation (but see {@link #assumeTakeover}), after
+ *       every {@value #COMMIT_THRESHOLD} acknowledged messages, once a second if it has advanced,
+ *       and on cancellation.
  *   <li>The next subscriber, on any node, starts after the committed offset. After a crash, later
  *       messages are redelivered in order. Only messages that are no longer retained are lost, and
  *       they are reported.
@@ -34,7 +38,7 @@ import java.util.function.LongSupplier;
  * </ol>
  *
  * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
- * flight at a time, except for the final one.
+ * flight at a time, except for the final one and an assumed takeover.
  */
 public final class DurableSubscription {
   private static final int COMMIT_THRESHOLD = 256;
@@ -43,6 +47,9 @@ public final class DurableSubscription {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+  /** Differs from every offset, so that the next tick commits. */
+  private static final long UNKNOWN = -1;
+
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final IndexEntry consumer;
@@ -50,6 +57,7 @@ public final class DurableSubscription {
   private final LongSupplier offset;
   private final IntSupplier epoch;
   private final Consumer<Failure> lost;
+  private final ConfirmationDeadline deadline;
   private Timer timer = Timer.NONE;
 
   /** The holder that this subscriber has last heard of. */
@@ -58,6 +66,11 @@ public final class DurableSubscription {
   private long committed;
 
   private int idleTicks;
+
+  /** Whether a commit that replaces another subscriber was sent, and has met no conflict. */
+  private boolean mayHaveTakenOver;
+
+  private boolean isHeld;
   private boolean isWriting;
   private boolean isClosed;
 
@@ -66,7 +79,8 @@ public final class DurableSubscription {
    *
    * @param offset supplies the sequence number up to which all messages are acknowledged
    * @param epoch supplies the topic's epoch, to which that number refers
-   * @param lost called once if the subscription is taken over, deleted or denied
+   * @param lost called once if the subscription is taken over, deleted, denied or cannot be
+   *     acquired
    */
   public DurableSubscription(
       TopicsContext context,
@@ -83,36 +97,65 @@ public final class DurableSubscription {
     this.offset = offset;
     this.epoch = epoch;
     this.lost = lost;
+    this.deadline = new ConfirmationDeadline(context.world());
   }
 
-  /** Reads the committed offset, retrying until it succeeds or this object is closed. */
-  public void find(Consumer<Optional<CommittedOffset>> then) {
+  /**
+   * Acquires the subscription, retrying until it succeeds or this object is closed.
+   *
+   * @param seek moves the subscriber to the committed offset, and then runs its second argument. It
+   *     is called again if another subscriber or a deletion intervenes
+   */
+  public void acquire(BiConsumer<Optional<CommittedOffset>, Runnable> seek, Runnable acquired) {
+    Runnable retry = () -> acquire(seek, acquired);
     call(
         new ReadConsumer(consumer),
         state -> {
           holder = state.holder();
-          then.accept(state.offset());
+          seek.accept(state.offset(), () -> take(state.offset().isPresent(), acquired, retry));
         },
-        () -> again(() -> find(then)));
+        () -> again(retry));
   }
 
-  /** Acquires the subscription, retrying until it succeeds or this object is closed. */
-  public void take(Runnable taken) {
+  private void take(boolean exists, Runnable acquired, Runnable onConflict) {
+    mayHaveTakenOver = exists && holder != ConsumerMessage.NOBODY;
     Commit commit = request();
     call(
         commit,
         result -> {
-          holder = result.holder();
-          if (holder == subscriber) {
-            committed = commit.offset();
-            durables.held.put(subscriber, this);
-            timer = context.after(TICK, this::tick);
-            taken.run();
+          if (isHeld) {
+            return;
+          }
+          if (result.holder() == subscriber) {
+            holder = subscriber;
+            hold(commit.offset());
+            acquired.run();
           } else {
-            take(taken);
+            // The position may be beyond the offset that the other subscriber has committed.
+            mayHaveTakenOver = false;
+            onConflict.run();
           }
         },
-        () -> again(() -> take(taken)));
+        () -> again(() -> take(exists, acquired, onConflict)));
+  }
+
+  /**
+   * Treats an unanswered takeover as successful, and returns whether there is one. It may have
+   * ended the former holder, so to give up could leave the subscription without a subscriber. The
+   * periodic commits complete the takeover, or find that it has failed.
+   */
+  public boolean assumeTakeover() {
+    if (mayHaveTakenOver) {
+      hold(UNKNOWN);
+    }
+    return mayHaveTakenOver;
+  }
+
+  private void hold(long committedOffset) {
+    isHeld = true;
+    committed = committedOffset;
+    durables.held.put(subscriber, this);
+    timer = context.after(TICK, this::tick);
   }
 
   private Commit request() {
@@ -130,7 +173,7 @@ public final class DurableSubscription {
     context.after(
         RETRY_DELAY,
         () -> {
-          if (!isClosed) {
+          if (!isClosed && !isHeld) {
             attempt.run();
           }
         });
@@ -152,7 +195,7 @@ public final class DurableSubscription {
   }
 
   private void commit() {
-    if (holder != subscriber || isWriting || isClosed) {
+    if (!isHeld || isWriting || isClosed) {
       return;
     }
     isWriting = true;
@@ -163,7 +206,8 @@ public final class DurableSubscription {
         result -> {
           isWriting = false;
           committed = commit.offset();
-          if (result.holder() != subscriber) {
+          holder = result.holder();
+          if (holder != subscriber) {
             lose();
           }
         },
@@ -186,7 +230,7 @@ public final class DurableSubscription {
 
   /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
   public void close(Runnable done) {
-    if (!isClosed && holder == subscriber && offset.getAsLong() != committed) {
+    if (!isClosed && isHeld && offset.getAsLong() != committed) {
       context.call(consumer, request()).start(result -> done.run());
     } else {
       context.later(done);
@@ -204,12 +248,20 @@ public final class DurableSubscription {
               if (isClosed) {
                 return;
               }
-              if (result.denial().isPresent()) {
-                stop();
-                lost.accept(result.denial().get());
-              } else {
-                result.proceed(failed -> otherwise.run(), then);
+              if (result instanceof Result.Failed<R> failed) {
+                onFailure(failed.failure(), otherwise);
+              } else if (result instanceof Result.Ok<R> ok) {
+                then.accept(ok.value());
               }
             });
+  }
+
+  private void onFailure(Failure failure, Runnable retry) {
+    if (isHeld ? failure.kind() == Failure.Kind.PERMISSION_DENIED : deadline.endsWith(failure)) {
+      stop();
+      lost.accept(failure);
+    } else {
+      retry.run();
+    }
   }
 }

@@ -84,6 +84,10 @@ public final class GroupDispatcher implements RelaySubscriber {
   private LedgerEpochs epochs = LedgerEpochs.NONE;
   private boolean isOpen;
   private boolean hasEnded;
+
+  /** The response to the reports that wait when this dispatcher ends. */
+  private Failure endReason = ENDED;
+
   private long dispatchFrom;
 
   GroupDispatcher(
@@ -130,6 +134,7 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
     if (!(result instanceof Result.Ok<Subscription> ok)) {
+      endReason = result.fold(none -> ENDED, failure -> failure);
       end();
     } else if (hasEnded) {
       ok.value().cancel(() -> {});
@@ -146,6 +151,7 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private void opened(Optional<Failure> refusal) {
     if (refusal.isPresent()) {
+      endReason = refusal.get();
       end();
     } else if (!hasEnded) {
       isOpen = true;
@@ -201,7 +207,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   /** Applies a member's report, and responds once the result is committed. */
   public void report(MemberReport report, OpenRequest<ReportAck> open) {
     if (hasEnded) {
-      open.complete(Result.failed(ENDED));
+      open.complete(Result.failed(endReason));
     } else if (!isOpen) {
       open.hold(this, () -> report(report, open));
     } else if (members.isFullFor(report)) {

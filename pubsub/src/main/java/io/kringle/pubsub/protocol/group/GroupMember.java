@@ -17,6 +17,7 @@ import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import java.time.Duration;
@@ -56,6 +57,7 @@ final class GroupMember implements Membership {
   private final Member handler;
   private final GroupOptions options;
   private final Runnable gone;
+  private final ConfirmationDeadline deadline;
   private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_FLIGHT);
 
   /** The attempt number, from 1, and the start time of a delivery. */
@@ -96,6 +98,7 @@ final class GroupMember implements Membership {
     this.handler = handler;
     this.options = options;
     this.gone = gone;
+    this.deadline = new ConfirmationDeadline(context.world());
     this.confirmed = confirmed;
   }
 
@@ -304,8 +307,9 @@ final class GroupMember implements Membership {
     if (answer.isOk()) {
       recorded(report);
       pause = isNews ? Duration.ZERO : TopicsConfig.BEAT;
-    } else {
-      answer.denial().ifPresent(this::giveUp);
+    } else if (answer instanceof Result.Failed<ReportAck> failed
+        && deadline.endsWith(failed.failure())) {
+      giveUp(failed.failure());
     }
     if (!hasEnded) {
       next = context.after(pause, this::report);

@@ -155,12 +155,8 @@ final class GroupProgress {
    * @param callback receives the reason for a rejection; it is not called if the term ends first
    */
   void write(Consumer<Optional<Failure>> callback) {
-    if (isDirty || isWriting) {
-      waiting.add(callback);
-      flush();
-    } else {
-      callback.accept(Optional.empty());
-    }
+    waiting.add(callback);
+    flush();
   }
 
   private void flush() {
@@ -169,6 +165,10 @@ final class GroupProgress {
     }
     List<Consumer<Optional<Failure>>> callbacks = waiting;
     waiting = new ArrayList<>();
+    if (!isDirty) {
+      callbacks.forEach(each -> each.accept(Optional.empty()));
+      return;
+    }
     long proposed = low;
     Optional<Failure> refusal = store(false);
     isWriting = true;
