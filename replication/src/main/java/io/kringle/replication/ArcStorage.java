@@ -33,13 +33,24 @@ public interface ArcStorage extends StorageReader {
   void commit(Batch batch, Consumer<Result<Void>> durable);
 
   /**
-   * Commits changes that replaying the log could restore, without waiting for the disk. They become
-   * durable no later than the next {@link #commit}.
+   * Commits changes of records and keys that replaying the log could restore. They are readable at
+   * once, but the engine may keep them in memory, and write them later and in any order. A crash
+   * may then lose any of them. They become durable no later than the next {@link #commit}.
    *
-   * @param written as in {@link #commit}, but called as soon as the batch is written
+   * @param written called once, in commit order, when these changes would become durable no later
+   *     than a {@link #commitAhead}. That takes at most a few seconds. A failure is reported as in
+   *     {@link #commit}
    */
   default void commitReplayable(Batch batch, Consumer<Result<Void>> written) {
     commit(batch, written);
+  }
+
+  /**
+   * Commits changes of logs and metadata as {@link #commit} does, but ahead of the {@linkplain
+   * #commitReplayable replayable} changes that are not written yet.
+   */
+  default void commitAhead(Batch batch, Consumer<Result<Void>> durable) {
+    commit(batch, durable);
   }
 
   /** Returns the metadata of all arcs. */
